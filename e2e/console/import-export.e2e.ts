@@ -47,6 +47,18 @@ test('a user imports a file by dropping it and mapping its columns, and then exp
   expect(JSON.parse(readFileSync(await download.path(), 'utf8'))).toMatchObject({ code: 'tea', title: '<b>Tea</b>' });
 });
 
+test('the console shows a file that is not UTF-8 in each encoding, and imports it in the chosen one', async () => {
+  const page = await site.open('/transfer');
+  const csv = 'code;url;title\n\u00E8aj;https://example.com/caj;P\u00F8ihl\u00E1\u009Aka na veletrh\n';
+  await chooseFile(page, 'links.csv', Buffer.from(csv, 'latin1'));
+  await capture(page, 'import-encoding', 'Line 2 is not valid UTF-8');
+  await page.getByRole('button', { name: 'čaj Přihláška Central European' }).click();
+  await page.getByRole('region', { name: 'Preview' }).getByText('Přihláška na veletrh').waitFor();
+  await press(page, 'Import 1 link');
+  await expectText(page, 'Imported 1 link');
+  expect(await site.visit(encodeURIComponent('čaj'))).toBe('https://example.com/caj');
+});
+
 test('the console asks what an ambiguous column of a campaign sheet holds', async () => {
   const page = await site.open('/transfer');
   await chooseFile(

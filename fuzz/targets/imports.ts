@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fuzz targets for the files that users import.
-import { parse as parseToml } from 'smol-toml';
+import * as toml from 'smol-toml';
 import * as yaml from 'yaml';
 import { bookmarkEntries } from '../../importer/src/formats/bookmarks.ts';
 import { cellsOf } from '../../importer/src/formats/csv.ts';
 import { formatOf } from '../../importer/src/formats/detect-format.ts';
-import { listsOf, parseJson, parseYaml } from '../../importer/src/formats/documents.ts';
+import { listsOf, parseJson, parseToml, parseYaml, tomlDocument } from '../../importer/src/formats/documents.ts';
 import { detailsOf } from '../../importer/src/formats/hyperlinks.ts';
 import { entriesOfLine, jsonLayout, jsonRows } from '../../importer/src/formats/json-rows.ts';
 import { Dump } from '../../importer/src/formats/sql-dump.ts';
 import { findLayout, rowsOfTable } from '../../importer/src/formats/table.ts';
-import { Budget } from '../../importer/src/model/bounds.ts';
+import { Budget, checkTextSize } from '../../importer/src/model/bounds.ts';
 import { Notices } from '../../importer/src/model/source.ts';
 import type { Entry, SourceRow } from '../../importer/src/model/source.ts';
 import { linksOf } from '../../importer/src/rows/link-rows.ts';
@@ -109,9 +109,14 @@ export const targets: readonly Target[] = [
   importTarget('redirects', `# a\n/x/:y/* /z 200 Role=a\n/a /nz 302 Country=nz\n/a ${url} 302!\n/b /c`, (text) =>
     text.split('\n').flatMap(redirectLines().read),
   ),
-  importTarget('toml', `[[redirects]]\nfrom = "/a"\nto = "${url}"\nstatus = 302\nquery = {}`, (text, notices) =>
-    netlifyRows(text, parseToml, notices),
-  ),
+  importTarget('toml', `[[redirects]]\nfrom = "/a"\nto = "${url}"\nstatus = 302\nquery = {}`, (text, notices) => {
+    checkTextSize(text, true);
+    const table = parseToml(text, toml.parse);
+    const { redirects, ...settings } = table;
+    if (Array.isArray(redirects)) return netlifyRows(text, redirects, settings, notices);
+    listsOf(tomlDocument(table, notices), notices);
+    return [];
+  }),
   importTarget('nginx', nginx, nginxRows),
   importTarget('apache', apache, (text, notices) => apacheRows(text, '.htaccess', notices)),
   importTarget(

@@ -157,8 +157,7 @@ describe('user-edited files', () => {
       `\uFEFFLinks,,\nSource: https://example.com\n\n${csv()},,,\n\n`.replaceAll('\n', '\r\n'),
     ],
     ['UTF-16', Buffer.from(`\uFEFF${csv()}`, 'utf16le')],
-    ['UTF-16BE without a BOM', Buffer.from(csv(), 'utf16le').swap16()],
-    ['Windows-1252', Buffer.from(csv().replace('€', '\u0080'), 'latin1')],
+    ['UTF-16BE', Buffer.from(`\uFEFF${csv()}`, 'utf16le').swap16()],
     ...[
       '25.03.24',
       '3/25/2024 12:00 AM',
@@ -257,15 +256,12 @@ describe('user-edited files', () => {
     ]);
   });
 
-  test('if a column or the encoding is not recognized, the error names the option to set', async () => {
+  test('if a column is not recognized, the error names the option to set', async () => {
     const german = 'Kürzel,Ziel,Abteilung\ntea,https://example.com/,Einkauf';
     await expect(read(german)).rejects.toMatchObject({ option: 'columns', message: matching('"Ziel"') });
     await expect(read(german, { columns: { url: 'Ziel', code: 'typo' } })).rejects.toThrow('no column "typo"');
     expect(await read(german, { columns: { url: 'ziel', code: '1' } })).toEqual([
       { code: 'tea', url: 'https://example.com/' },
     ]);
-    const russian = Buffer.from('url,title\nhttps://example.com/,\u00D7\u00E0\u00E9\n', 'latin1');
-    await expect(read(russian)).rejects.toMatchObject({ option: 'encoding' });
-    expect(await read(russian, { encoding: 'windows-1251' })).toMatchObject([{ title: 'Чай' }]);
   });
 });

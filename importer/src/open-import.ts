@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Detects the encoding, format and columns of a file, and reads its links. Formats with one link per line are streamed.
+// Detects the format and columns of a file, and reads its links. Formats with one link per line are streamed.
 import { checkColumns, inferenceNotices } from './columns/infer-columns.ts';
 import type { InferredColumns } from './columns/infer-columns.ts';
 import { orderOf, parseDate } from './fields/dates.ts';
@@ -10,7 +10,8 @@ import { bookmarkEntries } from './formats/bookmarks.ts';
 import { readCsv } from './formats/csv.ts';
 import type { TableRow } from './formats/csv.ts';
 import { formatOf, isCaddyfile } from './formats/detect-format.ts';
-import { listsOf, parseJson, parseYaml, yamlMaxBytes } from './formats/documents.ts';
+import { listsOf, parseJson, parseToml, parseYaml, tomlDocument, yamlMaxBytes } from './formats/documents.ts';
+import type { Document } from './formats/documents.ts';
 import { UnreadListError } from './formats/json-entries.ts';
 import { entriesInLine, jsonLayout, jsonRows } from './formats/json-rows.ts';
 import { Pages, pagesAdvice } from './formats/pages.ts';
@@ -30,7 +31,7 @@ import type {
   Separator,
   SourceRow,
 } from './model/source.ts';
-import { detectEncoding, readLines, readText, readWholeText, tooLong } from './model/text.ts';
+import { encodingOf, readLines, readText, readWholeText, tooLong } from './model/text.ts';
 import type { Line } from './model/text.ts';
 import { productOf } from './products/products.ts';
 import type { LinkRow, RowContext } from './rows/link-rows.ts';
@@ -81,6 +82,7 @@ const headLines = 1000;
 const headMaxLength = 1024 * 1024;
 const unsupported = [
   { magic: [0xd0, 0xcf, 0x11, 0xe0], what: 'an XLS or password-protected workbook; save it as XLSX or CSV' },
+  { magic: [0xff, 0xfe, 0, 0], what: 'in UTF-32, which is not supported; save it as UTF-8' },
   { magic: [0x1f, 0x8b], what: 'compressed with gzip; decompress it first' },
   { magic: [0x50, 0x47, 0x44, 0x4d, 0x50], what: 'a PostgreSQL archive; convert it to SQL with pg_restore --file' },
   { magic: [0x53, 0x51, 0x4c, 0x69, 0x74, 0x65], what: 'an SQLite database; convert it to SQL with .dump' },
@@ -143,7 +145,7 @@ function zonesOf(format: FileFormat, { timeZone }: ReadOptions, notices: Notices
 }
 
 async function parse(context: Context): Promise<Parsed> {
-  const { file, options, notices } = context;
+  const { file, options } = context;
   const start = await first(file.read(), (bytes) => bytes.subarray(0, 1024));
   if (start === undefined) throw new ImportError('the file is empty');
   const startsWith = (magic: readonly number[]): boolean => magic.every((byte, i) => start[i] === byte);
@@ -151,9 +153,7 @@ async function parse(context: Context): Promise<Parsed> {
   if (what !== undefined) throw new ImportError(`the file is ${what}`);
   if (startsWith([0x50, 0x4b, 3, 4]) || options.format === 'xlsx') return parseWorkbook(context);
 
-  const encoding = options.encoding ?? (await detectEncoding(file, start));
-  if (options.encoding === undefined && !encoding.startsWith('utf'))
-    notices.add(`the file is not UTF-8, and was read as ${encoding}; pass --encoding to override`);
+  const encoding = await encodingOf(file, start, options.encoding);
   const head: Line[] = [];
   let length = 0;
   for await (const lines of readLines(readText(file, encoding), jsonLineMaxLength)) {
@@ -217,30 +217,34 @@ async function parseDocument(
   const { file, options, notices } = context;
   if (format !== 'json' && format !== 'yaml') checkTextSize(text, format === 'toml');
   if (format === 'bookmarks') return asTable(format, bookmarkEntries(text, notices), context);
-  if (format === 'json' || format === 'yaml') {
-    const document = format === 'json' ? parseJson(text) : parseYaml(text, await options.loadYaml());
-    const lists = listsOf(document, notices, options.sheet, options.asksForList);
-    const filled = lists.filter(({ entries }) => entries.length > 0);
-    if (filled.every(({ name, entries }) => /^(?:redirects|routes)$/.test(name) && isVercelList(entries)))
-      return inBatches(
-        format,
-        filled.flatMap(({ entries }) => siteRows(entries, notices)),
-      );
-    const table = asTable(
+  if (format === 'nginx') return inBatches(format, nginxRows(text, notices));
+  if (format === 'apache') return inBatches(format, apacheRows(text, file.name, notices));
+  if (format === 'json') return parseLists(format, parseJson(text), context);
+  if (format === 'yaml') return parseLists(format, parseYaml(text, await options.loadYaml()), context);
+  const table = parseToml(text, (await options.loadToml()).parse);
+  const { redirects, ...settings } = table;
+  return Array.isArray(redirects)
+    ? inBatches(format, netlifyRows(text, redirects, settings, notices))
+    : parseLists(format, tomlDocument(table, notices), context);
+}
+
+function parseLists(format: FileFormat, document: Document, context: Context): Parsed {
+  const { options, notices } = context;
+  const lists = listsOf(document, notices, options.sheet, options.asksForList);
+  const filled = lists.filter(({ entries }) => entries.length > 0);
+  if (filled.every(({ name, entries }) => /^(?:redirects|routes)$/.test(name) && isVercelList(entries)))
+    return inBatches(
       format,
-      filled.flatMap(({ entries }) => entries),
-      context,
+      filled.flatMap(({ entries }) => siteRows(entries, notices)),
     );
-    // Ghost's YAML groups the redirects by status, and its JSON can omit every field but these two.
-    const isGhost = filled.every(({ name }) => /^30[12]$/.test(name)) || table.layout?.headings.join() === 'from,to';
-    return { ...table, translate: isGhost ? ghostRow : undefined };
-  }
-  const readers = {
-    toml: async () => netlifyRows(text, (await options.loadToml()).parse, notices),
-    nginx: () => nginxRows(text, notices),
-    apache: () => apacheRows(text, file.name, notices),
-  };
-  return inBatches(format, await readers[format]());
+  const table = asTable(
+    format,
+    filled.flatMap(({ entries }) => entries),
+    context,
+  );
+  // Ghost's YAML groups the redirects by status, and its JSON can omit every field but these two.
+  const isGhost = filled.every(({ name }) => /^30[12]$/.test(name)) || table.layout?.headings.join() === 'from,to';
+  return { ...table, translate: isGhost ? ghostRow : undefined };
 }
 
 function asTable(format: FileFormat, entries: readonly Entry[], { options, notices }: Context): Parsed {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows how a file is read and what importing it does, then the progress and the report.
 import { ImportError } from '@shortlink/importer/model/source.ts';
+import { EncodingError } from '@shortlink/importer/model/text.ts';
 import type { RowReport } from '@shortlink/importer/run-import.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -10,6 +11,7 @@ import { Dialog } from '../ui/dialog.tsx';
 import { Table } from '../ui/layout.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { forConsole, noticeForConsole } from './console-wording.ts';
+import { EncodingChoice } from './encoding-choice.tsx';
 import { downloadRejected, downloadShortUrls } from './files.ts';
 import { ImportAnswers } from './import-answers.tsx';
 import { DomainOffer, ImportPlacement } from './import-placement.tsx';
@@ -43,6 +45,7 @@ export function ImportForm({ session }: Props): VNode {
   // The preview already shows start and end dates in local time.
   const notices = new Set(run.notices.filter((notice) => !notice.includes('--time-zone')));
   const { option: setting, answers = [] } = run.error instanceof ImportError ? run.error : {};
+  const sample = run.error instanceof EncodingError ? run.error.sample : undefined;
   return (
     <>
       {run.isDryRun && (
@@ -65,7 +68,8 @@ export function ImportForm({ session }: Props): VNode {
       {run.isDryRun && run.hosts.length > 0 && <DomainOffer hosts={run.hosts} />}
       <ErrorNotice error={run.error} />
       {answers.length > 0 && <ImportAnswers answers={answers} session={session} />}
-      {setting && answers.length === 0 && (
+      {sample && <EncodingChoice sample={sample} session={session} />}
+      {setting && answers.length === 0 && !sample && (
         <p class="muted">{hints[setting] ?? `Set the ${setting} under More settings.`}</p>
       )}
       <UpdateOffer session={session} />

@@ -12,6 +12,7 @@ import { furtherAttributeLabels } from '../text/field-labels.ts';
 import { capitalize } from '../text/format.ts';
 import { Field as TextField } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
+import { encodings } from './encodings.ts';
 import { changeImport } from './import-session.ts';
 import type { ImportSession } from './import-session.ts';
 
@@ -43,17 +44,6 @@ export const fieldLabels: Readonly<Partial<Record<Field, string>>> = {
   enabled: 'Active',
 };
 const timeZones = [...new Set(['UTC', ...Intl.supportedValuesOf('timeZone')])];
-const encodings = [
-  'utf-8',
-  'windows-1252',
-  'windows-1250',
-  'windows-1251',
-  'macintosh',
-  'shift_jis',
-  'gbk',
-  'big5',
-  'euc-kr',
-];
 
 /** Returns the fields that the preview shows. The columns of the others are chosen under "More settings". */
 export function previewFields({ opened, settings }: ImportSession): readonly Field[] {
@@ -86,7 +76,7 @@ export function ColumnSelect({ field, session }: { readonly field: Field; readon
 
 export function SheetSelect({ session: { opened, settings } }: { readonly session: ImportSession }): VNode | null {
   const { names = [], chosen = '' } = opened?.sheets ?? {};
-  if (names.length < 2) return null;
+  if (names.length < (chosen === '' ? 1 : 2)) return null;
   return (
     <Select
       label={opened?.format === 'xlsx' ? 'Worksheet' : 'List'}
@@ -168,7 +158,7 @@ function ReadSettings({ settings }: { readonly settings: ReadOptions }): VNode {
       <Select<string | undefined>
         label="Encoding"
         value={settings.encoding}
-        options={[[undefined, 'Detect'], ...encodings.map((name) => [name, name] as const)]}
+        options={[[undefined, 'Default'], ...encodings]}
         onChange={(encoding) => onChange({ ...settings, encoding })}
       />
       <TextField

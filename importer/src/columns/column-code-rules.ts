@@ -80,12 +80,20 @@ export function checkSourceBesidePage(draft: Draft): Finding {
   return hasPage && !isOldAddress ? { ask: whetherCode(draft, code) } : undefined;
 }
 
-/** A second column with the heading of a code must agree with the first. */
+/**
+ * A second column with the heading of a code must agree with the first. So must a column of paths, if the first has none
+ * and a heading with other meanings, as `source` does in a shop's table of `request_path` and `target_path`.
+ */
 export function checkRivalCode(draft: Draft): Finding {
   const { sample, headings } = draft;
   const code = unconfirmedCode(draft);
+  const isWeak = !/code|slug|alias|short|key/.test(sample.name(code)) && !sample.most(code, isPath);
+  const holdsPaths = (index: number): boolean =>
+    (sample.most(index, isPath) || sample.name(index).endsWith('path')) && sample.looksLikeNames(index);
   const rival = draft.free.find(
-    (index) => isHeadingOf('code', sample.name(index)) && sample.most(index, (text) => isPath(text) || isWeb(text)),
+    (index) =>
+      (isHeadingOf('code', sample.name(index)) && sample.most(index, (text) => isPath(text) || isWeb(text))) ||
+      (isWeak && holdsPaths(index)),
   );
   if (code === undefined || rival === undefined) return undefined;
   if (sample.rows.every((cells) => cellAt(cells, rival).endsWith(cellAt(cells, code)))) return undefined;

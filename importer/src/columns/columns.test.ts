@@ -231,7 +231,7 @@ test.each([
 test.each([
   ['{"links": [\n{"url": ', 'not valid JSON'],
   ['{\n"name": "site"\n}', 'no list of links'],
-  ['{\n"env": {"API": "https://internal.example/"}}', 'no list of links'],
+  ['{\n"env": {"API": "https://internal.example/"}}', 'cannot tell whether these lists map codes'],
   ['\uFEFF\r\n ', 'the file is empty'],
   ['<?xml version="1.0"?>', 'XML'],
   ['[[redirects]]\nfrom = /a', 'not valid TOML: line 2'],
@@ -267,3 +267,15 @@ describe('the fields of API responses', () => {
     expect((await readRows(file, { forwardQuery: false })).rows).toMatchObject([{ warnings: [] }, { warnings: [] }]);
   });
 });
+
+test.each(['/', ''])(
+  'the import asks before it ignores paths that start with %j for a column "source"',
+  async (root) => {
+    const csv = `request_path,target_path,source\n${root}old.html,/new,manual\n${root}sale.html,/offers,imported\n`;
+    const options = { baseUrl: 'https://example.com', columns: { url: 'target_path' } };
+    const answers = [{ columns: { code: 'source' } }, { columns: { code: 'request_path' } }];
+    await expect(read(csv, options)).rejects.toMatchObject({ answers });
+    const links = await read(csv, { ...options, columns: { ...options.columns, code: 'request_path' } });
+    expect(links).toMatchObject([{ code: 'old.html' }, { code: 'sale.html' }]);
+  },
+);

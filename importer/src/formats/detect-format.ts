@@ -24,21 +24,20 @@ export function isCaddyfile(head: readonly Line[]): boolean {
 /** `head` has the first lines. @throws ImportError for a format that is recognized, but not supported */
 export function formatOf(given: ReadOptions['format'], name: string, head: readonly Line[]): TextFormat {
   const lines = head
-    .map(({ text }) => text?.trim().slice(0, 2000))
-    .filter((text) => text !== '' && text?.startsWith('#') !== true);
-  // A line that is too long for any other format is undefined.
-  const [first = '{"'] = lines;
+    .map(({ text, start = '' }) => (text ?? start).trim().slice(0, 2000))
+    .filter((text) => text !== '' && !text.startsWith('#'));
+  const [first = ''] = lines;
   const known = fileFormats.find((format) => format === given) ?? (/\.ya?ml$/i.test(name) ? 'yaml' : undefined);
   if (known === 'ndjson' || known === 'json' || (known === undefined && isJson(first, name)))
     return hasJsonLines(head) ? 'ndjson' : 'json';
   return known === undefined || known === 'xlsx' ? guessedFormat(name, first, lines) : known;
 }
 
-function guessedFormat(name: string, first: string, lines: readonly (string | undefined)[]): TextFormat {
+function guessedFormat(name: string, first: string, lines: readonly string[]): TextFormat {
   if (sql.test(first) || /\.sql$/i.test(name)) return 'sql';
   // A table can quote a configuration in one of its cells.
   const mayBeConfiguration = !/\.[ct]sv$/i.test(name) && !/^[^\s"]*[,\t]\S*(?:url|link)/i.test(first);
-  const has = (pattern: RegExp): boolean => mayBeConfiguration && lines.some((line) => pattern.test(line ?? ''));
+  const has = (pattern: RegExp): boolean => mayBeConfiguration && lines.some((line) => pattern.test(line));
   if (/^<(?:!DOCTYPE NETSCAPE-Bookmark|D[LT]>)/i.test(first)) return 'bookmarks';
   if (mayBeConfiguration && isYaml(lines.slice(0, 20))) return 'yaml';
   if (has(toml) || /\.toml$/i.test(name)) return 'toml';
@@ -52,8 +51,8 @@ function guessedFormat(name: string, first: string, lines: readonly (string | un
 }
 
 /** The title of a table can also have a colon, so most lines must look like YAML. */
-function isYaml(lines: readonly (string | undefined)[]): boolean {
-  const marks = lines.map((line) => /^(?:-(?:\s|$)|[^\s;]+ ?:(?:\s|$))/.test(line ?? ''));
+function isYaml(lines: readonly string[]): boolean {
+  const marks = lines.map((line) => /^(?:-(?:\s|$)|[^\s;]+ ?:(?:\s|$))/.test(line));
   return (
     /^(?:---$|%YAML)/.test(lines[0] ?? '') || (marks[0] === true && marks.filter(Boolean).length * 4 > lines.length * 3)
   );

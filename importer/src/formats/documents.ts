@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Parses JSON and YAML documents, and returns the entries of their lists of links with their line numbers.
+// Parses JSON, YAML and TOML documents, and returns the entries of their lists of links with their line numbers.
 import { parseBoundedYaml } from '@shortlink/common/yaml-bounds.ts';
 import { redirectStatusOf } from '../fields/source-status.ts';
 import { checkJsonSize, itemsMax, tooMany } from '../model/bounds.ts';
 import { excerpt, ImportError } from '../model/source.ts';
-import type { Entry, Notices, Parsers } from '../model/source.ts';
-import { isSingleLink, linkListsOf, possibleCodeIn } from './json-entries.ts';
+import type { Entry, Notices, Parsers, ParseToml } from '../model/source.ts';
+import { codeMapOf, isSingleLink, linkListsOf, possibleCodeIn } from './json-entries.ts';
 import type { Path } from './json-entries.ts';
 import { Pages } from './pages.ts';
 
-interface Document {
+export interface Document {
   readonly value: unknown;
   /** Calls `found` for each item of the collections at the paths. */
   readonly locate: (paths: readonly Path[], found: (path: Path, line: number) => void) => void;
@@ -31,7 +31,8 @@ export function listsOf(
   wanted?: string,
   asksForList = false,
 ): readonly EntryList[] {
-  const lists = linkListsOf(value, notices, wanted, asksForList);
+  const found = linkListsOf(value, notices, wanted, asksForList);
+  const lists = found.length > 0 ? found : codeMapOf(value, notices, wanted);
   if (lists.length === 0) {
     if (!isSingleLink(value)) throw new ImportError('the document has no list of links or redirects');
     const key = possibleCodeIn(value);
@@ -140,4 +141,30 @@ export function parseYaml(text: string, yaml: Awaited<ReturnType<Parsers['loadYa
     const [cause = ''] = (error as Error).message.split('\n');
     throw new ImportError(`the file is not valid YAML: ${cause.slice(0, 200).replace(/:$/, '')}`);
   }
+}
+
+/** @throws ImportError */
+export function parseToml(text: string, parse: ParseToml): ReturnType<ParseToml> {
+  try {
+    return parse(text);
+  } catch (error) {
+    const { message, line } = error as Error & { line?: number };
+    const [cause = ''] = message.split('\n', 1);
+    throw new ImportError(`the file is not valid TOML: line ${line}: ${cause.replace(/^Invalid TOML document: /, '')}`);
+  }
+}
+
+/** The parser does not return positions, so the items are numbered instead. */
+export function tomlDocument(table: ReturnType<ParseToml>, notices: Notices): Document {
+  // This turns dates into the text that the file has.
+  const value: unknown = JSON.parse(JSON.stringify(table));
+  const locate: Document['locate'] = (paths, found) => {
+    notices.add('line numbers count the links, not the lines of the file');
+    let count = 0;
+    for (const path of paths) {
+      const list = path.reduce((outer, key) => (outer as Readonly<Record<string, unknown>>)[key], value);
+      for (const key of Object.keys(list as object)) found([...path, key], ++count);
+    }
+  };
+  return { value, locate };
 }

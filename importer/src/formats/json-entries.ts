@@ -147,14 +147,8 @@ function listsIn(value: unknown, path: Path, name: string): readonly LinkList[] 
     entries.flatMap(([key, item]) => (isCollection(item) ? listsIn(item, [...path, key], key) : []));
   if (path.length === 1 && isWrapped(name, value))
     return [{ path, name, items: [['', value]], isKeyed: false, hasSources: true }];
-  if ((path.length === 0 || isNamed(name) || entries.some(([key]) => isPathKey(key))) && isCodeMap(value)) {
-    const items = entries.map(([key, link]) => {
-      // Ghost groups its redirects by status, and forwards the query.
-      const fields = isObject(link) ? link : { url: link, ...(/^30\d$/.test(name) && { forwardQuery: true }) };
-      return [key, { ['key' in fields ? 'outer key' : 'key']: key, ...fields }] as const;
-    });
-    return [{ path, name, items, isKeyed: true, hasSources: true }];
-  }
+  if ((path.length === 0 || isNamed(name) || entries.some(([key]) => isPathKey(key))) && isCodeMap(value))
+    return [keyedList(value, path, name)];
   if (targetsIn(value).length === 0) return inner();
   // A link can have lists of its own, such as images, and a page of links can have a URL.
   const isPage = (list: LinkList): boolean =>
@@ -162,6 +156,24 @@ function listsIn(value: unknown, path: Path, name: string): readonly LinkList[] 
       ? redirectLists.test(list.name) || (list.name === 'links' && !hasSource(value))
       : list.items.some(([, item]) => isObject(item)) && (isNamed(list.name) || (list.hasSources && !hasSource(value)));
   return inner().filter((list) => isPage(list) || (list.hasUnknownLinks === true && !isLink(value)));
+}
+
+function keyedList(map: JsonObject, path: Path, name: string): LinkList {
+  const items = Object.entries(map).map(([key, link]) => {
+    // Ghost groups its redirects by status, and forwards the query.
+    const fields = isObject(link) ? link : { url: link, ...(/^30\d$/.test(name) && { forwardQuery: true }) };
+    return [key, { ['key' in fields ? 'outer key' : 'key']: key, ...fields }] as const;
+  });
+  return { path, name, items, isKeyed: true, hasSources: true };
+}
+
+/** Finds the maps from codes to URLs, whatever their names are. */
+function codeMapsIn(value: unknown, path: Path): readonly LinkList[] {
+  const name = path.at(-1) ?? '';
+  if (!isObject(value) || path.length > depthMax || path.join('').length > pathMaxLength || otherLists.test(name))
+    return [];
+  if (isCodeMap(value)) return [keyedList(value, path, name)];
+  return Object.entries(value).flatMap(([key, inner]) => codeMapsIn(inner, [...path, key]));
 }
 
 function isRestriction(key: string): boolean {
@@ -246,7 +258,25 @@ export function linkListsOf(
   wanted?: string,
   asksForList = false,
 ): readonly LinkList[] {
-  const lists = chooseLists(listsIn(value, [], ''), notices, wanted, asksForList);
+  return withSurroundings(value, chooseLists(listsIn(value, [], ''), notices, wanted, asksForList), notices);
+}
+
+/**
+ * Returns the wanted map of a document that has no list of links. A map with an unknown name can also hold settings, such
+ * as the addresses of APIs, so the user must choose it. @throws ImportError
+ */
+export function codeMapOf(value: unknown, notices: Notices, wanted: string | undefined): readonly LinkList[] {
+  const maps = codeMapsIn(value, []);
+  const chosen = maps.filter((map) => labelOf(map) === wanted);
+  if (chosen.length > 0) return withSurroundings(value, chosen, notices);
+  if (maps.length === 0 || isSingleLink(value)) return [];
+  const labels = [...new Set(maps.map(labelOf))];
+  const shown = labels.slice(0, 20).map(excerpt).join(', ');
+  throw new UnreadListError(`cannot tell whether these lists map codes to destinations: ${shown}`, labels);
+}
+
+/** Reports or applies the fields beside the lists. @throws ImportError */
+function withSurroundings(value: unknown, lists: readonly LinkList[], notices: Notices): readonly LinkList[] {
   // A flag beside the only list may be a setting of the application, as `private` is in package.json.
   const isGrouped = lists.length > 1 || lists.some(({ path }) => path.slice(0, -1).some((step) => /^\d+$/.test(step)));
   for (const [path, other] of surroundingsOf(value, lists)) {

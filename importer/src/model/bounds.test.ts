@@ -29,9 +29,17 @@ test.each([
   ['a chain of YAML aliases', `---\na0: &a0 []\n${times(300, (i) => `a${i + 1}: &a${i + 1} [*a${i}]`)}`, '200 levels'],
   ['deep YAML', `---\n${'['.repeat(100_000)}`, '200 levels'],
   ['YAML with an error in each character', `---\n[${','.repeat(20_000)}]`, 'at line 2, column 3'],
-  ['a deep TOML key', `${'a.'.repeat(20_000)}a = 1\n[[redirects]]`, 'nested too deeply'],
+  ['a deep TOML key', `${'a.'.repeat(20_000)}a = 1\n[[redirects]]`, 'nested more than 1000 levels'],
+  ['a deep TOML key with quoted parts', `${'"=".'.repeat(2000)}a = 1\n[[redirects]]`, 'nested more than 1000 levels'],
+  ['TOML with many deep keys', `[[redirects]]\n${times(600, (i) => `k${i}${'.a'.repeat(900)} = 1`)}`, 'dots in keys'],
 ])('%s is rejected', async (_, content, message) => {
   await expect(read(content)).rejects.toThrow(message);
+});
+
+test('dots in the strings and comments of TOML are not keys', () => {
+  const dots = '.'.repeat(2000);
+  const text = `# ${dots}\na = "\\"${dots}"\nb = '${dots}'\nc = """\n"${dots}"""\nd = '''\n${dots}'''`;
+  expect(() => checkTextSize(text, true)).not.toThrow();
 });
 
 test('the words of a configuration are counted before it is parsed', () => {

@@ -10,12 +10,17 @@ const collectionsMax = 3_000_000;
 const depthMax = 1000;
 const keyMaxLength = 64 * 1024;
 const partsMax = 5_000_000;
+const keyDotsMax = 500_000;
 const stepsMax = 200_000_000;
 /** A file that is streamed can have any size, so each of its rows adds to the budget. */
 const stepsPerRow = 1000;
 
 export function tooMany(count: number, things: string): ImportError {
   return new ImportError(`the file has more than ${count.toLocaleString('en')} ${things}; split it`);
+}
+
+function tooDeep(): ImportError {
+  return new ImportError(`the file is nested more than ${depthMax} levels deep`);
 }
 
 /** The text need not be valid JSON. @throws ImportError */
@@ -31,7 +36,7 @@ export function checkJsonSize(text: string): void {
       for (at++; at < text.length && text[at] !== '"'; at++) if (text[at] === '\\') at++;
       stringLength = at - start;
     } else if (character === '[' || character === '{') {
-      if (commas.push(0) > depthMax) throw new ImportError(`the file is nested more than ${depthMax} levels deep`);
+      if (commas.push(0) > depthMax) throw tooDeep();
       if (++collections > collectionsMax) throw tooMany(collectionsMax, 'objects and arrays');
     } else if (character === ']' || character === '}') commas.pop();
     else if (character === ':' && stringLength > keyMaxLength) throw tooMany(keyMaxLength, 'characters in one key');
@@ -48,6 +53,23 @@ export function checkJsonSize(text: string): void {
 export function checkTextSize(text: string, hasDottedKeys: boolean): void {
   const separator = hasDottedKeys ? /[^\S\n]+|[\n{[,.]/g : /[^\S\n]+|[\n;{,<]/g;
   for (let parts = 0; separator.test(text);) if (++parts > partsMax) throw tooMany(partsMax, 'words and lines');
+  if (hasDottedKeys) checkDottedKeys(text);
+}
+
+/** Matches TOML's strings and comments, even if they do not end, and the characters that continue or end a key. */
+const tomlToken =
+  /"{3}[^"\\]*(?:(?:\\[^]|"(?!""))[^"\\]*)*"{0,5}|'{3}[^]*?(?:'{3,5}|$)|"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\n]*'?|#[^\n]*|[.=,\n]/g;
+
+/** Each dot in a TOML key creates a table, which takes hundreds of bytes. */
+function checkDottedKeys(text: string): void {
+  let depth = 0;
+  let dots = 0;
+  for (const [token] of text.matchAll(tomlToken)) {
+    if (token === '=' || token === ',' || token === '\n') depth = 0;
+    if (token !== '.') continue;
+    if (++depth > depthMax) throw tooDeep();
+    if (++dots > keyDotsMax) throw tooMany(keyDotsMax, 'dots in keys');
+  }
 }
 
 /** The steps that remain for comparing the rules of one file. A step is about one test of a character. */

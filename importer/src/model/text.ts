@@ -1,46 +1,70 @@
 // SPDX-License-Identifier: Apache-2.0
-// Detects the encoding of a file, and reads it as text and as lines in bounded memory.
-import { ImportError } from './source.ts';
+// Reads a file as text and as lines in bounded memory.
+import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
+import { ImportError, jsonLineMaxLength } from './source.ts';
 import type { ImportFile } from './source.ts';
 
 export interface Line {
   readonly number: number;
   /** Undefined if the line is too long. */
   readonly text: string | undefined;
+  /** The beginning of a line that is too long. */
+  readonly start?: string;
   /** True for a last line without a line break. */
   readonly isUnterminated?: boolean;
 }
 
+const startLength = 2000;
 const documentMaxBytes = 128 * 1024 * 1024;
 
 export const tooLong = (maxLength: number): string => `the row is longer than ${maxLength} characters`;
 
-/** Reads the whole file, so that an import never stops halfway because of its encoding. @throws ImportError */
-export async function detectEncoding(file: ImportFile, head: Uint8Array): Promise<string> {
-  const zeros = (parity: number): number => head.filter((byte, i) => byte === 0 && i % 2 === parity).length;
-  if (head[0] === 0xff && head[1] === 0xfe && head[2] === 0 && head[3] === 0)
-    throw new ImportError('the file is in UTF-32, which is not supported; save it as UTF-8');
-  if ((head[0] === 0xff && head[1] === 0xfe) || zeros(1) > head.length / 4 + zeros(0)) return 'utf-16le';
-  if ((head[0] === 0xfe && head[1] === 0xff) || zeros(0) > head.length / 4 + zeros(1)) return 'utf-16be';
-  let [valid, invalid, inRuns] = [0, 0, 0];
-  for await (const text of readText(file, 'utf-8')) {
-    for (const [run] of text.matchAll(/\P{ASCII}+/gu)) {
-      const damaged = run.split('\uFFFD').length - 1;
-      valid += run.length - damaged;
-      invalid += damaged;
-      if (run.length > 2) inRuns += damaged;
-    }
+/** The file is not valid in the encoding that applies by default, and the user must name another. */
+export class EncodingError extends ImportError {
+  /** The part of the file that has the first invalid bytes, for a preview in other encodings. */
+  readonly sample: Uint8Array;
+
+  constructor(place: string, encoding: string, sample: Uint8Array) {
+    super(`${place} is not valid ${encoding.toUpperCase()}`, 'encoding');
+    this.sample = sample;
   }
-  if (invalid <= valid) return 'utf-8';
-  // Western European text has isolated accents, whereas other scripts consist of them.
-  if (inRuns < invalid / 2) return 'windows-1252';
-  throw new ImportError(
-    'the file is not UTF-8, and its encoding (such as windows-1251 or gbk) is ambiguous',
-    'encoding',
-  );
 }
 
-/** @throws ImportError for an unknown encoding */
+/**
+ * Returns the encoding of the byte order mark, or else the declared one, or else UTF-8. Unless the user has declared one,
+ * the whole file is checked first, so that an import never stops halfway because of its encoding. @throws EncodingError
+ */
+export async function encodingOf(file: ImportFile, head: Uint8Array, declared: string | undefined): Promise<string> {
+  const marked = getBOMEncoding(head);
+  const encoding = marked ?? declared ?? 'utf-8';
+  if (declared !== undefined) return encoding;
+  // A decoder accepts zero bytes, but no text starts with one. UTF-16 without a byte order mark does.
+  if (marked === null && head.subarray(0, 2).includes(0)) throw new EncodingError('line 1', encoding, head);
+  const sample = await firstInvalidPart(file, encoding);
+  if (sample === undefined) return encoding;
+  for await (const lines of readLines(readText(file, encoding), jsonLineMaxLength)) {
+    const line = lines.find(({ text }) => text?.includes('\uFFFD'));
+    if (line !== undefined) throw new EncodingError(`line ${line.number}`, encoding, sample);
+  }
+  throw new EncodingError('the file', encoding, sample);
+}
+
+async function firstInvalidPart(file: ImportFile, encoding: string): Promise<Uint8Array | undefined> {
+  const decoder = new TextDecoder(encoding, { fatal: true });
+  const accepts = (bytes?: Uint8Array): boolean => {
+    try {
+      decoder.decode(bytes, { stream: bytes !== undefined });
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  let part: Uint8Array | undefined;
+  for await (part of file.read()) if (!accepts(part)) return part;
+  return accepts() ? undefined : part;
+}
+
+/** Invalid bytes become U+FFFD. @throws ImportError for an unknown encoding */
 export async function* readText(file: ImportFile, encoding: string): AsyncGenerator<string> {
   const decoder = newDecoder(encoding);
   for await (const bytes of file.read()) yield decoder.decode(bytes, { stream: true });
@@ -67,31 +91,32 @@ function newDecoder(encoding: string): InstanceType<typeof TextDecoder> {
   try {
     return new TextDecoder(encoding);
   } catch {
-    throw new ImportError(
-      `"${encoding}" is not a known encoding; use a name such as utf-8 or windows-1251`,
-      'encoding',
-    );
+    throw new ImportError(`"${encoding}" is not a known encoding`, 'encoding');
   }
 }
 
 /** Yields batches of lines, which may end with LF, CRLF or CR. */
 export async function* readLines(chunks: AsyncIterable<string>, maxLength: number): AsyncGenerator<readonly Line[]> {
-  let [rest, number, isTruncated] = ['', 0, false];
+  let rest = '';
+  let number = 0;
+  /** Set while the rest of a line that is too long is being skipped. */
+  let skippedStart: string | undefined;
   const lineOf = (text: string): Line => {
-    const isWhole = !isTruncated && text.length <= maxLength;
-    isTruncated = false;
+    const start = skippedStart ?? (text.length > maxLength ? text.slice(0, startLength) : undefined);
+    skippedStart = undefined;
+    if (start !== undefined) return { number: ++number, text: undefined, start };
     // Concatenated files have a byte order mark on later lines, and old DOS programs append Ctrl-Z.
-    return {
-      number: ++number,
-      text: isWhole && text !== '\u001A' ? text.replace(/^\uFEFF/, '') : isWhole ? '' : undefined,
-    };
+    return { number: ++number, text: text === '\u001A' ? '' : text.replace(/^\uFEFF/, '') };
   };
   for await (const chunk of chunks) {
     // A CR at the end of a chunk may be the first half of a CRLF.
     const texts = (rest + chunk).split(/\r\n|\n|\r(?!$)/);
     rest = texts.pop() ?? '';
     const lines = texts.map(lineOf);
-    if (rest.length > maxLength + 1) [rest, isTruncated] = [rest.slice(-1), true];
+    if (rest.length > maxLength + 1) {
+      skippedStart ??= rest.slice(0, startLength);
+      rest = rest.slice(-1);
+    }
     yield lines;
   }
   if (rest !== '') yield [{ ...lineOf(rest.replace(/\r$/, '')), isUnterminated: !rest.endsWith('\r') }];

@@ -132,6 +132,15 @@ function noteSharedTotal({ clicks = 0 }: LinkFields, nameCount: number, { notice
     );
 }
 
+/** A declared encoding is applied without a check, so invalid bytes have become U+FFFD. */
+function checkCharacters(fields: Fields, { warn, reject }: Reading): void {
+  const isDamaged = (text: string | undefined): boolean => text?.includes('\uFFFD') === true;
+  if ([fields.code, fields.shortUrl, fields.customLink].some(isDamaged))
+    reject('the code has a damaged character; check --encoding');
+  if ([fields.title, fields.tags, fields.notes].some(isDamaged))
+    warn('the title, tags or notes have a damaged character; check --encoding');
+}
+
 function addCampaign(link: LinkFields, row: SourceRow, warn: Reading['warn']): void {
   const tagged = (url: string): string => withCampaign(url, row, warn);
   link.url &&= tagged(link.url);
@@ -155,6 +164,7 @@ function removalOf({ removedAt, removalReason: reason }: Fields): ImportedLink['
 
 /** The result's type requires every attribute, so that a new one cannot be dropped silently. */
 function linkOf(fields: Fields, reading: Reading): LinkFields & Record<ExportedAttributeName, unknown> {
+  if (!reading.isExact) checkCharacters(fields, reading);
   const removalReason = removalOf(fields);
   const clicks = countIn(fields.clicks, (problem) => reading.warn(`the click total ${problem}, and was ignored`));
   const maxVisits = countIn(isOff(fields.maxVisits) ? undefined : fields.maxVisits, (problem) =>

@@ -3,8 +3,8 @@
 import { percentDecoded } from '@shortlink/client/codes.ts';
 import { redirectStatusOf } from '../fields/source-status.ts';
 import { Budget } from '../model/bounds.ts';
-import { ImportError, isObject, rowMaxLength, withWarning } from '../model/source.ts';
-import type { Entry, LineReader, Notices, ParseToml, SourceRow } from '../model/source.ts';
+import { isObject, rowMaxLength, withWarning } from '../model/source.ts';
+import type { Entry, LineReader, Notices, SourceRow } from '../model/source.ts';
 import { tooLong } from '../model/text.ts';
 import { escapeRegex, literalOf, matcherOf } from '../rules/patterns.ts';
 import { reasons, redirectRow, RuleList } from '../rules/rule-list.ts';
@@ -222,21 +222,13 @@ function vercelCondition(condition: unknown): Conditions[number] {
   return [header === 'x-vercel-ip-country' ? 'country' : 'has', text.replace(/^\((.*)\)$/, '$1').split('|')];
 }
 
-/** @throws ImportError */
-export function netlifyRows(text: string, parseToml: ParseToml, notices: Notices): readonly SourceRow[] {
-  let document: ReturnType<typeof parseToml>;
-  try {
-    document = parseToml(text);
-  } catch (error) {
-    const { message, line } = error as Error & { line?: number };
-    const cause = message
-      .split('\n', 1)
-      .join('')
-      .replace(/^Invalid TOML document: /, '');
-    throw new ImportError(`the file is not valid TOML: line ${line}: ${cause}`);
-  }
-  const { redirects, ...others } = document;
-  if (!Array.isArray(redirects)) throw new ImportError('the TOML file has no [[redirects]] tables');
+/** `others` are the remaining settings of the TOML document `text`. */
+export function netlifyRows(
+  text: string,
+  redirects: readonly unknown[],
+  others: object,
+  notices: Notices,
+): readonly SourceRow[] {
   for (const key of Object.keys(others)) notices.ignore(key);
   if (/basic-auth|edge_functions/i.test(JSON.stringify(others)))
     notices.add('the site has passwords or edge functions, which were not read; the imported links are public');
@@ -246,6 +238,6 @@ export function netlifyRows(text: string, parseToml: ParseToml, notices: Notices
     .flatMap((one, i) => (/^\s*\[\[\s*["']?redirects["']?\s*\]\]/.test(one) ? [i + 1] : []));
   const hasLines = lines.length === redirects.length;
   if (!hasLines) notices.add('line numbers count the redirects, not the lines of the file');
-  const entries = redirects.map((value: unknown, i) => ({ line: (hasLines ? lines[i] : undefined) ?? i + 1, value }));
+  const entries = redirects.map((value, i) => ({ line: (hasLines ? lines[i] : undefined) ?? i + 1, value }));
   return siteRows(entries, notices, netlify);
 }

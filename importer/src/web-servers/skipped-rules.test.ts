@@ -86,7 +86,7 @@ test.each([
   ['nginx', 'has a "}" without a "{"', '}'],
   ['nginx', 'is nested too deeply', 'a {'.repeat(51)],
   ['apache', 'is nested too deeply', '<If a>\n'.repeat(51)],
-  ['toml', 'has no [[redirects]] tables', '[build]'],
+  ['toml', 'has no list of links', '[build]'],
 ] as const)('rejects a file for %s that %s', async (format, message, text) => {
   await expect(outcomes(format, text)).rejects.toThrow(message);
 });

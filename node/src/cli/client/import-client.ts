@@ -47,7 +47,7 @@ const hints: Readonly<Partial<Record<keyof ReadOptions, string>>> = {
   columns: '; pass --columns FIELD=COLUMN with a heading or a column number, such as url=2',
   separator: '; pass --separator, which can be none',
   sheet: '; pass --sheet with the name of the list to import',
-  encoding: '; pass --encoding',
+  encoding: '; save the file as UTF-8 ("CSV UTF-8" in Excel), or pass --encoding with a name such as windows-1252',
 };
 
 function hintFor({ option = 'format', answers }: ImportError): string {

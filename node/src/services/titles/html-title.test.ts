@@ -27,7 +27,8 @@ test.each([
   ['an XML declaration', '', '<?xml version="1.0" encoding="windows-1251"?>', 'e4e0', 'да'],
   ['a byte order mark', '; charset=latin1', '\uFEFF', 'c3a9', 'é'],
   ['nothing, in UTF-8', '', '<meta charset=utf-16>', 'c3a9', 'é'],
-  ['nothing, in Windows-1252', '', '', 'e980', 'é€'],
+  ['a late meta element', '', `<!--${' '.repeat(2000)}--><meta charset=latin1>`, 'e980', 'é€'],
+  ['nothing, and returns no title that is not UTF-8', '', '', 'e8616a', undefined],
 ])('takes the encoding from %s', (_, parameter, head, hex, title) => {
   const bytes = Buffer.concat([utf8(`${head}<title>`), fromHex(hex), utf8('</title>')]);
   expect(titleOf({ type: `text/html${parameter}`, bytes })).toBe(title);

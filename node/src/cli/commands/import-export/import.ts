@@ -89,7 +89,10 @@ export const importCommand = command({
       default: 'auto',
       help: 'Column separator of a CSV or other text file.',
     },
-    encoding: { kind: 'string', help: 'Text encoding, such as windows-1251. Detected by default.' },
+    encoding: {
+      kind: 'string',
+      help: 'Encoding of a file that is not UTF-8 and has no byte order mark, such as windows-1252.',
+    },
     'date-order': {
       kind: 'enum',
       values: ['auto', 'dmy', 'mdy'],
