@@ -137,7 +137,7 @@ it.for(quorums)(
     };
     const writable = async (started: readonly TestNode[]): Promise<void> => {
       for (const node of started)
-        await eventually(`${node.name} to accept writes`, async () => node.isWritable(), startTimeoutMs);
+        await eventually(`${node.name} to accept writes`, async () => node.isReady(), startTimeoutMs);
     };
     onTestFinished(async () => {
       await kill(nodes);

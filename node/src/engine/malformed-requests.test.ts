@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import { decodeJson, encodeJson } from '../core/cluster/map-codec.ts';
 import { nodeInfo } from '../core/cluster/testing/maps.ts';
@@ -15,7 +16,7 @@ import { encodeList } from './wire/shard-payload.ts';
 
 const stale = Uint8Array.of(1);
 const policy = { shardReplicas: 3, reuseDeadCodes: false };
-const record = { clusterId: 'c', founders: [nodeInfo('n0')], initialShards: 5000, policy };
+const record = { clusterId: 'c', founders: [nodeInfo('n0')], initialShards: 5000, policy, level: newestLevel };
 const links = { type: 'links', creatorId: 'ada', afterRevision: 0, limit: 1 } as const;
 
 const requests: readonly (readonly [string, ForwardKind, number, Uint8Array])[] = [

@@ -2,7 +2,7 @@
 // @module-tag integration
 // Whatever is purged or revoked under a fast clock, without a retention hold, must not return when the time is corrected.
 import { defined } from '@shortlink/common/assert.ts';
-import { clockLevel } from '@shortlink/common/levels.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { expect, test, vi } from 'vitest';
 import { applyMetaCommand } from '../core/cluster/apply-meta.ts';
 import { decodeMap, encodeJson } from '../core/cluster/map-codec.ts';
@@ -109,7 +109,7 @@ test.each([12, 365 * 24])('tokens stay revoked after a clock was %i hours ahead,
     signed.keys.useKeys(publicKeys);
   };
   const denyTokens = async (ids: readonly string[]): Promise<void> => apply({ type: 'denyTokens', ids, nowMs });
-  apply({ type: 'raiseLevel', to: clockLevel, members: ['n0'] });
+  apply({ type: 'raiseLevel', to: newestLevel, members: ['n0'] });
   await denyTokens([before.id]);
 
   nowMs += hours * hourMs;

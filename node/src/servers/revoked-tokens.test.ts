@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { signedTokenLevel } from '@shortlink/common/levels.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { FollowRequestSchema, StreamService } from '@shortlink/proto/streams.ts';
 import { AddWatchSchema, WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
@@ -42,7 +42,7 @@ async function start() {
   const issue = () => issueToken(signed, app, { grants: ['read stream=a', 'watch stream=a'], ttlSeconds: 900 });
   const [revoked, other] = [issue(), issue()];
   const revoke = (): void => {
-    const raised = run(formed({ nodes: 1, shards: 1 }), { type: 'raiseLevel', to: signedTokenLevel, members: ['n0'] });
+    const raised = run(formed({ nodes: 1, shards: 1 }), { type: 'raiseLevel', to: newestLevel, members: ['n0'] });
     signed.keys.useRevocations(
       mapOf(run(raised, { type: 'denyTokens', ids: [revoked.id], nowMs: 0 })).deniedTokens ?? [],
     );

@@ -28,7 +28,7 @@ export async function admitNode(
   if (volume.map === undefined) return { kind: 'refused', message: 'the cluster has not formed yet' };
   const level = levelOf(volume.map);
   const tooOld = level < minimumLevel ? belowMinimum : levelRejection(level, supportedLevel);
-  if (tooOld !== undefined) return { kind: 'refused', message: tooOld };
+  if (tooOld !== undefined) return { kind: 'refused', reason: 'LevelTooLow', message: tooOld };
   const objection = validateNodeRegion(volume.map, node);
   if (objection !== undefined) return { kind: 'refused', ...objection };
   const taken = nameConflict(node, volume, peers);

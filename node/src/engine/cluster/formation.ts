@@ -327,7 +327,8 @@ export class Formation {
       const member = { clusterId: greeting.clusterId, nodeId: 'unknown', address: addresses.peer };
       const response = await callNode(peers, address, { kind: 'hello', name, member }, onFailure);
       if (response?.kind !== 'member') return undefined;
-      if (levelOf(response.map) < minimumLevel) return { kind: 'refused', message: belowMinimum };
+      if (levelOf(response.map) < minimumLevel)
+        return { kind: 'refused', reason: 'LevelTooLow', message: belowMinimum };
     }
     return callNode(peers, address, request, onFailure);
   }
