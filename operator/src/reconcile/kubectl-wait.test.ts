@@ -65,6 +65,21 @@ describe('kubectl wait', () => {
     }
   });
 
+  it.each([{ replicas: 1 }, { domains: [{ name: 'a/b' }] }])(
+    'does not succeed for the rejected change %j',
+    async (change) => {
+      await scene.want(change);
+      for (let round = 0; round < 10; round++) {
+        await scene.round();
+        expect(endsWait(await scene.cluster(), 'Progressing')).toBe(false);
+      }
+      const progressing = (await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Progressing');
+      expect(progressing).toMatchObject({ status: 'Unknown', reason: 'Refused' });
+      await scene.want({ replicas: 3, domains: undefined });
+      expect(endsWait(await scene.settle(), 'Progressing')).toBe(true);
+    },
+  );
+
   it('does not return early while two nodes are added or removed', async () => {
     for (const replicas of [5, 3]) {
       await scene.want({ replicas });

@@ -52,7 +52,15 @@ export const conditionTable = {
   },
   Progressing: {
     meaning: 'The operator is changing the cluster or waiting. The message has the details.',
-    reasons: { AsWanted: off('The cluster matches its spec.', ''), Paused: paused, ...progressTexts },
+    reasons: {
+      AsWanted: off('The cluster matches its spec.', ''),
+      Refused: unknown(
+        'The cluster does not match its spec, because a change was rejected. A wait for `Progressing=false` therefore times out.',
+        'Follow the message, or revert the change.',
+      ),
+      Paused: paused,
+      ...progressTexts,
+    },
   },
   Degraded: {
     meaning:

@@ -129,11 +129,13 @@ function verdicts(situation: Situation): Verdict[] {
 
 const pausedText = 'spec.paused is true: the operator only updates the status.';
 
-function progressing({ cluster, observed, plan }: Situation): Verdict {
+function progressing({ cluster, observed, plan, domains }: Situation): Verdict {
   if (cluster.spec.paused) return verdict('Progressing', 'Paused', pausedText);
   if (plan.progress === undefined) {
-    const exception = plan.rejections.length === 0 ? '' : ', except for rejected changes: see Degraded';
-    return verdict('Progressing', 'AsWanted', `The cluster matches its spec${exception}.`);
+    const rejection = plan.rejections[0] ?? (domains?.reason === 'Rejected' ? domains.message : undefined);
+    return rejection === undefined
+      ? verdict('Progressing', 'AsWanted', 'The cluster matches its spec.')
+      : verdict('Progressing', 'Refused', rejection);
   }
   // The first start includes waits that would otherwise count as recovering or scaling.
   const before = cluster.status?.conditions?.find(({ type }) => type === 'Progressing');
