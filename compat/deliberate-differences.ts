@@ -30,6 +30,13 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     interfaces: ['http > read schemas > AuditStatus > state > no longer has the value "belowLevel"'],
   },
   {
+    step: 'accept connections for ten seconds',
+    interfaces: [
+      'charts > shortlink-cluster > values > spec > shutdown > lameDuck > default changed from "2s" to "10s"',
+      'resource > v1alpha1 > spec > shutdown > lameDuck > default changed from "2s" to "10s"',
+    ],
+  },
+  {
     step: 'The operator no longer adapts to old images and feature levels',
     interfaces: [
       'conditions > conditions > DomainsSynced > LevelTooLow > was removed',

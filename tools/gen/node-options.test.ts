@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest';
 import type { NodeOptionTable } from '../../node/src/config/node-option-spec.ts';
 import { options } from '../../node/src/config/options.ts';
 import { durationMs } from '../../operator/src/crd/duration.ts';
+import { nodeDefaults } from '../../operator/src/crd/node-option-values.ts';
 import { nodeOptions } from '../../operator/src/crd/node-options.ts';
 import { quantityBytes } from '../../operator/src/crd/quantity.ts';
 import type { DescribedSchema } from '../../operator/src/crd/schema.ts';
@@ -75,7 +76,8 @@ describe('node options', () => {
       const [schema, spec] = [schemaAt(path), specs[name]];
       if (spec === undefined) throw new Error(`there is no node option named ${name}`);
       // A field without a default corresponds to an option that defaults to the empty string.
-      const fallback = toOptionValue(spec, schema.default) ?? (spec.default === '' ? '' : undefined);
+      const fallback =
+        toOptionValue(spec, nodeDefaults[path] ?? schema.default) ?? (spec.default === '' ? '' : undefined);
       // The operator omits default values, so a size that is derived from the memory limit may keep its released default.
       if (spec.derived?.includes('node.memoryBytes') !== true) expect(fallback).toEqual(spec.default);
       switch (spec.kind) {

@@ -1611,7 +1611,7 @@ spec:
                       description: >-
                         How long a stopping node continues to serve while reporting that it is not ready, so that load
                         balancers can remove it.
-                      default: 2s
+                      default: 10s
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
                       x-kubernetes-validations:

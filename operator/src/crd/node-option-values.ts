@@ -14,6 +14,12 @@ export type NodeOptionValue = string | number | boolean | readonly string[];
 const pathStyles: Readonly<Record<string, string>> = { Auto: 'auto', Always: 'true', Never: 'false' };
 
 /**
+ * The nodes' defaults for the fields that have another default in the CRD. Existing resources have stored these values,
+ * so omitting them keeps their pod hash.
+ */
+export const nodeDefaults: Readonly<Partial<Record<string, unknown>>> = { 'spec.shutdown.lameDuck': '2s' };
+
+/**
  * Converts a ShortLinkCluster's fields to node options, keyed by dotted name and ordered as in `nodeOptions`. Default
  * values are omitted, so that setting a field to its default does not change the nodes' configuration.
  */
@@ -21,7 +27,7 @@ export function nodeOptionValues(cluster: ShortLinkCluster): Readonly<Record<str
   const values: Record<string, NodeOptionValue> = {};
   for (const [path, option] of Object.entries(nodeOptions)) {
     const value = toOptionValue(option, valueAt(cluster, path));
-    const fallback = toOptionValue(option, schemaAt(path).default);
+    const fallback = toOptionValue(option, nodeDefaults[path] ?? schemaAt(path).default);
     if (value !== undefined && JSON.stringify(value) !== JSON.stringify(fallback)) values[option] = value;
   }
   return values;

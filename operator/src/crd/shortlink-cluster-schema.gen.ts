@@ -1261,7 +1261,7 @@ export const shortLinkClusterSchema: Schema = {
           "properties": {
             "lameDuck": {
               "type": "string",
-              "default": "2s",
+              "default": "10s",
               "pattern": "^([0-9]+(ms|s|m|h))+$",
               "maxLength": 20
             },

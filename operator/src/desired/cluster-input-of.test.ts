@@ -76,7 +76,7 @@ it('the minimal object gets the defaults, including TLS', () => {
     services: { redirect: { type: 'ClusterIP' }, api: { type: 'ClusterIP' } },
     pod: {
       image: 'shortlink/node:1.0.0',
-      lameDuckMs: 2000,
+      lameDuckMs: 10_000,
       stopTimeoutMs: 20_000,
       tlsSecret: 'links-nodes-tls',
       tokensSecret: 'links-admin-token',
@@ -142,7 +142,7 @@ it('to restore a backup, the init container uses the options and credentials in 
 });
 
 it('setting a field to its default value does not change the input', () => {
-  const written = { shutdown: { lameDuck: '2000ms' }, redirect: { status: 302 }, tls: { mode: 'Managed' } };
+  const written = { shutdown: { lameDuck: '10000ms' }, redirect: { status: 302 }, tls: { mode: 'Managed' } };
   expect(inputOf(minimal(written))).toEqual(inputOf(minimal()));
   expect(inputOf(minimal({ redirect: { status: 307 } }))).not.toEqual(inputOf(minimal()));
 });

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import type { Fields } from '../../crd/schema.ts';
-import { readFixture } from '../../crd/testing/rule-cases.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 
 const desired = dirname(import.meta.dirname);
@@ -12,9 +11,9 @@ const desired = dirname(import.meta.dirname);
 export const releasedImage = 'shortlink/node:0.10.0';
 export const recordedUid = '6f1f0f5e-0000-4000-8000-000000000001';
 
-/** Returns a ShortLinkCluster from the fixtures of release 0.10. */
+/** Returns a ShortLinkCluster from the fixtures of release 0.10, with the defaults that the API server has stored. */
 export function releasedCluster(name: string): Fields {
-  return readFixture(join(desired, '..', '..', '..', 'compat', '0.10'), `${name}.yaml`);
+  return parse(readFileSync(join(desired, 'testdata', 'release-0.10', `${name}-cluster.yaml`), 'utf8')) as Fields;
 }
 
 /** Returns the objects that the operator of release 0.10 builds for that cluster, if it has this UID. */
