@@ -86,7 +86,7 @@ spec:
             - rule: has(self.spec.region) || !has(oldSelf.spec.region) || !has(self.status) || !has(self.status.level) || !has(self.status.level.current) || self.status.level.current < 4
               fieldPath: .spec.region
               message: cannot be removed, because the cluster has recorded the name
-            - rule: "!has(self.status) || !has(self.status.clusterID) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap || (has(self.spec.bootstrap.fromObjectStore) && [self.spec.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.takeOver) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again))))"
+            - rule: "!has(self.status) || !has(self.status.clusterID) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap || (has(self.spec.bootstrap.fromObjectStore) && [self.spec.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.takeOver) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again && !has(f.discard)))))"
               fieldPath: .spec.bootstrap
               message: cannot change once the cluster has formed, except that fromObjectStore can be reset to {}; for another value, delete the cluster and recreate it
             - rule: self.spec.fencedNodes.all(pod, pod.substring(0, pod.lastIndexOf('-')) == self.metadata.name)
@@ -460,8 +460,21 @@ spec:
                           type: boolean
                           description: >-
                             If true, the restore proceeds even if another cluster has already been restored from the
-                            source.
+                            source. To replace that cluster, also name it in `discard`.
                           default: false
+                        discard:
+                          type: array
+                          description: >-
+                            The clusters that `again` may replace. Their newer data is not restored. A restore that would
+                            replace any other cluster fails and names it, so a leftover `again` does no harm.
+                          maxItems: 16
+                          x-kubernetes-list-type: set
+                          items:
+                            type: string
+                            description: The ID of a cluster.
+                            minLength: 1
+                            maxLength: 64
+                            pattern: ^[0-9a-f-]+$
                 shards:
                   type: object
                   description: How data is initially partitioned, and how it is replicated. Immutable; see `balancing`.

@@ -306,6 +306,17 @@ export const shortLinkClusterSchema: Schema = {
                 "again": {
                   "type": "boolean",
                   "default": false
+                },
+                "discard": {
+                  "type": "array",
+                  "maxItems": 16,
+                  "items": {
+                    "type": "string",
+                    "pattern": "^[0-9a-f-]+$",
+                    "minLength": 1,
+                    "maxLength": 64
+                  },
+                  "x-kubernetes-list-type": "set"
                 }
               }
             }

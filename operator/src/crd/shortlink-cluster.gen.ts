@@ -351,8 +351,16 @@ export interface BootstrapFromObjectStoreSpec {
    * cluster from starting.
    */
   readonly skipDamaged: boolean;
-  /** If true, the restore proceeds even if another cluster has already been restored from the source. */
+  /**
+   * If true, the restore proceeds even if another cluster has already been restored from the source. To replace that
+   * cluster, also name it in `discard`.
+   */
   readonly again: boolean;
+  /**
+   * The clusters that `again` may replace. Their newer data is not restored. A restore that would replace any other
+   * cluster fails and names it, so a leftover `again` does no harm.
+   */
+  readonly discard?: readonly string[];
 }
 
 /** How data is initially partitioned, and how it is replicated. Immutable; see `balancing`. */

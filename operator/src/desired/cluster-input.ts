@@ -133,6 +133,8 @@ export interface RebuildInput {
   readonly skipDamaged: boolean;
   readonly takeOver?: boolean | undefined;
   readonly again: boolean;
+  /** The clusters that `again` may replace. */
+  readonly discard?: readonly string[] | undefined;
 }
 
 /** The input for building a cluster's objects: a ShortLinkCluster with its defaults applied and its names resolved. */

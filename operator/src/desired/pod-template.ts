@@ -311,7 +311,7 @@ function containerNamed(containers: unknown, name: string): Fields | undefined {
 export function rebuildArguments(cluster: ClusterInput): readonly string[] | undefined {
   const { rebuild } = cluster;
   if (rebuild === undefined) return undefined;
-  const { url, clusterId, at, backup, copy, takeOver, adopt, skipDamaged, again } = rebuild;
+  const { url, clusterId, at, backup, copy, takeOver, adopt, skipDamaged, again, discard = [] } = rebuild;
   const flags = [
     ...(url === undefined ? [] : [`--from=${url}`]),
     ...(clusterId === undefined ? [] : [`--cluster=${clusterId}`]),
@@ -322,6 +322,7 @@ export function rebuildArguments(cluster: ClusterInput): readonly string[] | und
     ...(adopt ? ['--adopt'] : []),
     ...(skipDamaged ? ['--skip-damaged'] : []),
     ...(again ? ['--again'] : []),
+    ...(discard.length === 0 ? [] : [`--discard=${discard.join(',')}`]),
   ];
   return ['cluster', 'rebuild-volume', ...identityFlags(cluster), ...flags];
 }

@@ -10,6 +10,7 @@ const fields: Readonly<Record<string, string>> = {
   copy: 'copy',
   adopt: 'mode: Adopt',
   again: 'again',
+  discard: 'discard',
   'take-over': 'takeOver',
   'skip-damaged': 'skipDamaged',
 };

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RocksKvEngine } from '../../../adapters/rocksdb/rocks-kv-engine.ts';
-import { livenessIntervalName, livenessProbeName } from '../../../core/backup/backup-names.ts';
+import { livenessIntervalName, livenessProbeName, shardManifestName } from '../../../core/backup/backup-names.ts';
 import { namesIn } from '../../../engine/recovery/backup/testing/keys.ts';
 import { backedUpCluster } from '../../../engine/recovery/restore/testing/backed-up-cluster.ts';
 import { runCli } from '../../testing/fake-io.ts';
@@ -114,3 +114,27 @@ it.each([
     expect(await runCli([...argv, ...added], last)).toMatchObject({ exitCode: caller === 'script' ? 4 : 0 });
   },
 );
+
+it('in a pod, a leftover --again does not replace the cluster that it has created', async () => {
+  const objects = join(directory, 'again-objects');
+  const stores = [`--objectStore.url=file://${objects}`, `--backup.url=${backupUrl}`, '--backup=first', '--again'];
+  const inPod = async (volume: string, ...flags: readonly string[]) => {
+    const node = ['--node.name=one', `--data.dir=${directory}/${volume}`, '--cluster.initialNodes=one=127.0.0.1:8083'];
+    return runCli(['cluster', 'rebuild-volume', ...node, ...stores, ...flags], {
+      KUBERNETES_SERVICE_HOST: 'kubernetes',
+    });
+  };
+  const { out } = await inPod('again-1');
+  const newer = defined(
+    out.match(/[0-9a-f]{8}-[0-9a-f-]{27}/g)?.find((id) => id !== clusterId),
+    'the new cluster',
+  );
+  const manifest = join(objects, shardManifestName(newer, 1, 1));
+  mkdirSync(dirname(manifest), { recursive: true });
+  writeFileSync(manifest, '');
+  expect(await inPod('again-2')).toMatchObject({
+    exitCode: 1,
+    err: expect.stringContaining(`fromObjectStore.discard ${newer}`),
+  });
+  expect(await inPod('again-2', `--discard=${newer}`)).toMatchObject({ exitCode: 0 });
+});

@@ -34,6 +34,13 @@ const ownFlags = {
     help: 'The objectStore.url of the source cluster, or its backup.url with --backup. Defaults to this node’s.',
   },
   ...rebuildFlags,
+  discard: {
+    kind: 'list',
+    unit: 'ID',
+    default: [],
+    maxItems: 16,
+    help: 'The only clusters that --again may replace. In a Kubernetes pod, it replaces none without this flag.',
+  },
   replace: {
     kind: 'bool',
     default: false,
@@ -97,6 +104,7 @@ export async function rebuildVolume(
   }
   const request = {
     ...choice,
+    discard: isPod(io) || flags.discard.length > 0 ? flags.discard : undefined,
     replaces,
     replacedNode: replaces ? volume.nodeId() : undefined,
     choosesStore: flags.from === '' && flags.at === undefined && !flags.adopt,

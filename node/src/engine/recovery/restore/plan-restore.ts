@@ -50,6 +50,8 @@ export interface SourceOptions {
   readonly takeOver?: boolean | undefined;
   /** Restores the cluster even if it was restored before. */
   readonly again: boolean;
+  /** If set, `again` replaces no cluster with uploads other than these. */
+  readonly discard?: readonly ClusterId[] | undefined;
   /**
    * Allows repeating a restore for the same nodes, if those nodes have uploaded nothing. Set this option only if the
    * nodes' volumes are lost, because two clusters must not adopt the same chunks.

@@ -24,7 +24,7 @@ import type { SourceOptions } from './plan-restore.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
-import { findReplaced, markReplaced, stoppedAmong } from './replaced-clusters.ts';
+import { assertDiscardable, findReplaced, markReplaced, stoppedAmong } from './replaced-clusters.ts';
 import { restoreShard, timeOf } from './restore-shard.ts';
 import type { RestoredShard } from './restore-shard.ts';
 import { summarize } from './restore-summary.ts';
@@ -81,6 +81,7 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
   assert(!options.adopt || (isLatest && options.copy !== true), 'only the latest chunks of a lost cluster are adopted');
   const plan = await planRestore(given, options);
   const { context } = plan;
+  await assertDiscardable(context, plan.stored.map, options);
   const { backup, clusterId, usedRevision, rebuildsInBackups } = await openSource(plan, options);
   const from = backup.map.clusterId;
   const replaced = await findReplaced(context, backup.map, options);

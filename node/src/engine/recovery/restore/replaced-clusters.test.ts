@@ -3,7 +3,12 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { beforeAll, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
-import { clusterManifestName, livenessProbeName, supersededName } from '../../../core/backup/backup-names.ts';
+import {
+  clusterManifestName,
+  livenessProbeName,
+  shardManifestName,
+  supersededName,
+} from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { lastSuccessor } from '../../cold/object-store/supersession.ts';
@@ -42,6 +47,22 @@ it('a second restore supersedes the first, which its dry run only names', async 
   const second = await restore();
   expect(second.superseded).toEqual([first]);
   expect(await lastSuccessor(contextOf().to, source.clusterId)).toBe(second.clusterId);
+});
+
+it('an unattended restore discards the uploads of an earlier one only if it names that cluster', async () => {
+  const { objects, contextOf, restore, first } = await restoredOnce();
+  const upload = async (clusterId: string) =>
+    contextOf().to.objects.put(shardManifestName(clusterId, 1, 1), Uint8Array.of(1), { timeoutMs: 1000 });
+  await upload(first);
+  await expect(restore({ discard: [] })).rejects.toThrow(`--discard ${first}`);
+  expect(objects.head(supersededName(first))).toBeUndefined();
+  const second = await restore({ discard: [first] });
+  expect(second.superseded).toEqual([first]);
+  // An interrupted restore has uploaded nothing, and can be repeated.
+  const { clusterId } = await restore({ discard: [first] });
+  await upload(clusterId);
+  await expect(restore({ discard: [first] })).rejects.toThrow(`--discard ${clusterId}`);
+  expect(objects.head(supersededName(clusterId))).toBeUndefined();
 });
 
 it('leaves a running cluster alone, even if it may take over from its source', async () => {

@@ -8,12 +8,13 @@ import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
-import { clustersIn } from '../backup/find-clusters.ts';
+import { clustersIn, hasUploads } from '../backup/find-clusters.ts';
 import { isRunning } from '../history/liveness.ts';
 import { isSuperseded } from './choose-source.ts';
 import { unlessUnreadable } from './newer-states.ts';
 import type { SourceOptions } from './plan-restore.ts';
 import { readMap } from './read-backup.ts';
+import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
 /** Returns the current clusters that a restore of `source` replaces, other than the source. Writes nothing. */
@@ -36,6 +37,26 @@ export async function findReplaced(
       if ((await unlessUnreadable(async () => isReplaced(id))) === true) replaced.push(id);
   });
   return replaced;
+}
+
+/**
+ * Makes a stored `again` work only once. At the next disaster, it would otherwise replace the cluster that it has created
+ * with the old data. @throws RebuildError, ObjectStoreError
+ */
+export async function assertDiscardable(
+  context: RebuildContext,
+  source: ClusterMap,
+  options: SourceOptions,
+): Promise<void> {
+  const { again, discard } = options;
+  if (!again || discard === undefined) return;
+  for (const id of await findReplaced(context, source, options)) {
+    if (discard.includes(id) || !(await hasUploads(context.to.objects, id))) continue;
+    throw new RebuildError(
+      `this restore would replace cluster ${id}, which may have newer data; restore that cluster with --cluster ${id} ` +
+        `and without --again, or give up its data with --discard ${id}`,
+    );
+  }
 }
 
 /** Returns those of the clusters that are known to be stopped. The others keep uploading. */
