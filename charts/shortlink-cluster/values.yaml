@@ -49,7 +49,7 @@ httpRoute:
   api:
     # Host name for the HTTP API, watches, streams and the console. Setting it creates an HTTPRoute.
     host: ''
-    # Gateways that the API route attaches to. Select an HTTPS listener with `sectionName`.
+    # Gateways that the API route attaches to. Each must select an HTTPS listener with `sectionName` or `port`.
     parentRefs: []
     # Annotations for the API route.
     annotations: {}

@@ -89,6 +89,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute rendering', () => {
     ['extraHosts/0', { ingress: { redirect: { host, extraHosts: ['b.example.com'] } } }],
     ['spec.tls.api=Required', { ...example('gke'), spec: { tls: { api: 'Required' } } }],
     ['must differ', { ingress: { api: { host }, redirect: { host } } }],
+    ['sectionName', { httpRoute: { api: { host, parentRefs: [{ name: 'a', sectionName: 'https' }, ...parentRefs] } } }],
     ['at least one Gateway', { httpRoute: { redirect: { host } } }],
     ['publishLivePort', { ingress: { api: { host } }, spec: { services: { publishLivePort: false } } }],
     ['pattern', { ingress: { api: { host: `https://${host}` } } }],

@@ -4,6 +4,11 @@
 {{- if not $values.parentRefs }}
 {{- fail (printf "httpRoute.%s.parentRefs must name at least one Gateway" $role) }}
 {{- end }}
+{{- range $values.parentRefs }}
+{{- if and (eq $role "api") (not .sectionName) (not .port) }}
+{{- fail (printf "httpRoute.api.parentRefs must select an HTTPS listener of the Gateway %q with sectionName, or tokens could travel in plain text" .name) }}
+{{- end }}
+{{- end }}
 {{- /* GKE rejects a route that has timeouts. */}}
 {{- $timeout := and (not $.Values.httpRoute.gke) (dig "liveTimeout" "0s" $.Values.httpRoute) }}
 {{- /* An HTTPRoute can have 16 host names. */}}
