@@ -139,6 +139,9 @@ describe('configuration errors', () => {
   test('mutual TLS requires all three files', () => {
     const found = problems({ argv: [...needed, '--tls.peer.caFile', 'ca.pem'] });
     expect(found.map((line) => line.split(':')[0])).toEqual(['tls.peer.certFile', 'tls.peer.keyFile']);
+    expect(problems({ argv: [...needed, '--tls.peer.allowedNames=a.example'] })).toEqual([
+      expect.stringContaining('requires tls.peer'),
+    ]);
   });
 });
 

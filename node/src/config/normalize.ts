@@ -54,7 +54,7 @@ const crossChecks: readonly CrossCheck[] = [
   { reads: ['ring.suspectAfterMs', 'ring.downAfterMs', 'ring.outAfterMs'], run: livenessProblems },
   { reads: ['raft.maxInflightBytes', 'raft.maxUncommittedBytes'], run: flowProblems },
   { reads: listeners, run: listenerProblems },
-  { reads: [...peerTls, 'auth.clientCaFile'], run: tlsProblems },
+  { reads: [...peerTls, 'tls.peer.allowedNames', 'auth.clientCaFile'], run: tlsProblems },
   { reads: [...apiTlsListeners, ...apiTls], run: apiTlsProblems },
   { reads: ['objectStore.url', ...bucketOnly], run: objectStoreProblems },
   { reads: ['chunks.sealAfterBytes', 'chunks.maxHotBytes'], run: hotLimitProblems },
@@ -222,6 +222,10 @@ function tlsProblems(raw: RawConfig): OptionProblem[] {
       'requires tls.peer.{caFile,certFile,keyFile}, because the APIs then serve TLS with the node’s peer certificate';
     return [{ option: 'auth.clientCaFile', source: undefined, message }];
   }
+  if (raw['tls.peer.allowedNames'].length > 0 && raw['tls.peer.certFile'] === '')
+    return [
+      { option: 'tls.peer.allowedNames', source: undefined, message: 'requires tls.peer.{caFile,certFile,keyFile}' },
+    ];
   const missing = peerTls.filter((name) => raw[name] === '');
   if (missing.length === 0 || missing.length === peerTls.length) return [];
   const message = 'is required when any of tls.peer.{caFile,certFile,keyFile} is set';

@@ -26,6 +26,17 @@ export const tlsOptions = {
     default: '',
     help: 'PEM file with this node’s private key.',
   },
+  'tls.peer.allowedNames': {
+    since: '0.11',
+    field: undefined,
+    kind: 'list',
+    default: [],
+    maxItems: 64,
+    unit: 'name',
+    help:
+      'If set, a peer’s certificate must have one of these DNS names. A leading * matches one label. Set this if the ' +
+      'CA also signs other certificates.',
+  },
   'tls.api.certFile': {
     field: undefined,
     kind: 'string',

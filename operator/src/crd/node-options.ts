@@ -135,4 +135,6 @@ export const nodeOptions = {
 } as const;
 
 /** The options that the previous release lacks, with the release that introduces each. */
-export const optionReleases: Readonly<Partial<Record<string, string>>> = {};
+export const optionReleases: Readonly<Partial<Record<string, string>>> = {
+  'tls.peer.allowedNames': '0.11',
+};

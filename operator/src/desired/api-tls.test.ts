@@ -32,6 +32,15 @@ describe.each([
   });
 });
 
+it.each([
+  [{}, {}, '*.links-nodes.default.svc'],
+  [{ mode: 'Disabled' }, {}, undefined],
+  [{ mode: 'Secret', secretRef: { name: 'own' } }, {}, '*.links-nodes.default.svc'],
+  [{ mode: 'Secret', secretRef: { name: 'own' } }, { region: { name: 'eu' } }, undefined],
+])('with the TLS settings %j and the spec %j, peers must have the name %s', (tls, more, name) => {
+  expect(portOptions(inputOf(tls, more))['tls.peer.allowedNames']).toBe(name);
+});
+
 describe('the API Service', () => {
   const portsOf = (tls: object, type: string): unknown => {
     const { spec } = apiService(inputOf(tls, { services: { api: { type } } }));

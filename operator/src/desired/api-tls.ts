@@ -33,7 +33,7 @@ function respOptions(cluster: ClusterInput): Readonly<Record<string, string>> {
 }
 
 /**
- * Returns the node options for the live, TLS and Redis ports. The options are passed as environment variables, which
+ * Returns the node options for the live, TLS and Redis ports, and the peers' names. The options are passed as environment variables, which
  * take precedence over node.yaml.
  */
 export function portOptions(cluster: ClusterInput): Readonly<Record<string, string>> {
@@ -47,6 +47,7 @@ export function portOptions(cluster: ClusterInput): Readonly<Record<string, stri
     'api.tlsAddress': `0.0.0.0:${tlsPorts['tls-api']}`,
     'grpc.tlsAddress': `0.0.0.0:${tlsPorts['tls-grpc']}`,
     'live.tlsAddress': `0.0.0.0:${tlsPorts['tls-live']}`,
+    ...(cluster.hasRegions !== true && { 'tls.peer.allowedNames': podHost(cluster, '*') }),
     'tls.api.certFile': `${paths.tls}/tls.crt`,
     'tls.api.keyFile': `${paths.tls}/tls.key`,
     ...(pod.requiresTls === true

@@ -28,6 +28,7 @@ export function clusterInputOf(cluster: ShortLinkCluster, image: string): Cluste
     budgetMode: spec.disruptionBudget.mode,
     networkPolicy: spec.networkPolicy.enabled,
     peerCidrs: spec.region?.peerCIDRs,
+    hasRegions: (spec.region ?? cluster.status?.regions) !== undefined,
     podMonitor: spec.monitoring.podMonitor.enabled ? spec.monitoring.podMonitor : undefined,
     rebuild: rebuildOf(spec.bootstrap),
     pod: podInputOf(cluster, image),

@@ -156,6 +156,8 @@ export interface ClusterInput {
   readonly networkPolicy: boolean;
   /** The source address ranges of nodes in other regions. */
   readonly peerCidrs?: readonly string[] | undefined;
+  /** Whether nodes of other regions may connect. The names in their certificates are unknown here. */
+  readonly hasRegions?: boolean | undefined;
   /** Undefined if the spec does not enable a PodMonitor. */
   readonly podMonitor?: PodMonitorInput | undefined;
   /** Undefined when the cluster starts empty. */

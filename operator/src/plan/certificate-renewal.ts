@@ -72,9 +72,16 @@ export function peerNameProblem(
   { certificates }: Pick<Observed, 'certificates'>,
   { tls }: Pick<Intent, 'tls'>,
 ): string | undefined {
-  if (tls?.peerName === undefined || certificates?.nodes.kind !== 'whole') return undefined;
-  if (certificates.nodes.content.dnsNames.includes(tls.peerName)) return undefined;
-  return `the certificate in Secret ${tls.nodesSecret} to cover ${tls.peerName}, as spec.region.peerHost requires`;
+  if (tls === undefined || certificates?.nodes.kind !== 'whole') return undefined;
+  const { dnsNames } = certificates.nodes.content;
+  const subject = `the certificate in Secret ${tls.nodesSecret}`;
+  if (tls.peerName !== undefined)
+    return dnsNames.includes(tls.peerName)
+      ? undefined
+      : `${subject} to cover ${tls.peerName}, as spec.region.peerHost requires`;
+  // A certificate may list the pods instead of the wildcard.
+  const [pods = ''] = tls.dnsNames;
+  return dnsNames.some((name) => name.replace(/^[^.]+/, '*') === pods) ? undefined : `${subject} to cover ${pods}`;
 }
 
 /**

@@ -35,9 +35,15 @@ export function planRollingUpdate(observed: Observed, intent: Intent): PlanPart 
     ? (planMutualTrust(observed, intent) ?? awaitStoreCheck(observed, intent, first))
     : undefined;
   if (held !== undefined) return held;
+  const missingName = peerNameProblem(observed, intent);
+  if (missingName !== undefined)
+    return {
+      steps: [],
+      waitingFor: `${missingName}, before pod ${first.name} is replaced`,
+      rejections: [`no pod is replaced, because peers would reject it: reissue ${missingName}`],
+    };
   const problemOf = (pod: PodState): string | undefined =>
-    peerNameProblem(observed, intent) ??
-    (isReplaceableBrokenPod(observed, intent, pod) ? undefined : restartProblem(observed, intent, pod.ordinal));
+    isReplaceableBrokenPod(observed, intent, pod) ? undefined : restartProblem(observed, intent, pod.ordinal);
   const problem = problemOf(first);
   if (problem === undefined) return { steps: replacePod(observed, intent, first) };
   // Replacing a disconnected pod may restore the connection that the first pod is waiting for.

@@ -30,6 +30,7 @@ import type { Self } from './hello.ts';
 import { LinkTable } from './link-table.ts';
 import type { PeerCertificates } from './peer-certificates.ts';
 import type { PeerLink } from './peer-link.ts';
+import { requireNames } from './peer-names.ts';
 import type { PeersObserver } from './peers-observer.ts';
 import { widenServerWindows } from './server-window.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
@@ -54,6 +55,8 @@ export interface GrpcPeersOptions {
   readonly listen: string;
   /** The certificates for mutual TLS with every peer. Undefined for plaintext. */
   readonly tls?: PeerCertificates | undefined;
+  /** If not empty, a caller's certificate must have one of these DNS names. A leading `*` matches one label. */
+  readonly allowedNames?: readonly string[] | undefined;
   /** The combined rate limit for all snapshots that this node sends. */
   readonly snapshotBytesPerSecond: number;
   /** The number of snapshots that may arrive at once; 8 by default. */
@@ -98,8 +101,9 @@ class GrpcTransport implements Peers {
 
   constructor(options: GrpcPeersOptions) {
     this.#options = options;
-    const { self, timers, observer, clock, handler } = options;
-    this.#server = new Server({ ...serverOptions, interceptors: [limitFirstMessage(options.memory)] });
+    const { self, timers, observer, clock, handler, allowedNames = [] } = options;
+    const nameCheck = allowedNames.length === 0 ? [] : [requireNames(allowedNames)];
+    this.#server = new Server({ ...serverOptions, interceptors: [limitFirstMessage(options.memory), ...nameCheck] });
     this.#channels = new Channels(options.tls);
     this.#links = new LinkTable(handler, observer);
     this.#formationClient = new FormationClient(this.#channels, timers);

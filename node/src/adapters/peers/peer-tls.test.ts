@@ -21,6 +21,55 @@ function certificatesOf(tls: PeerTls | undefined): PeerCertificates | undefined 
   return tls === undefined ? undefined : new PeerCertificates(tls);
 }
 
+describe('with tls.peer.allowedNames', () => {
+  const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 86_400_000 };
+  const authority = nodePki.newAuthority('company CA', validity);
+  const allowedNames = ['*.links-nodes.web.svc', 'eu.example.com'];
+  const tlsFor = (name: string): PeerCertificates => {
+    const { certificate, key } = nodePki.issue(authority, 'node', ['127.0.0.1', name], validity);
+    return new PeerCertificates({
+      ca: Buffer.from(authority.certificate),
+      cert: Buffer.from(certificate),
+      key: Buffer.from(key),
+    });
+  };
+  let fixture: GrpcFixture;
+  beforeEach(() => void (fixture = new GrpcFixture()));
+  afterEach(async () => fixture.dispose());
+
+  async function connectAs(name: string) {
+    const member = { clusterId: 'c', handler: new RecordingHandler() };
+    const a = await fixture.addNode({ ...member, nodeId: 'node-a', tls: tlsFor(name) });
+    const b = await fixture.addNode({
+      ...member,
+      nodeId: 'node-b',
+      tls: tlsFor('*.links-nodes.web.svc'),
+      allowedNames,
+    });
+    a.peers.setPeers(new Map([['node-b', b.address]]));
+    return { a, b };
+  }
+
+  it.each(['*.links-nodes.web.svc', 'Links-0.links-nodes.web.svc', 'eu.example.com'])(
+    'accepts a certificate for %s',
+    async (name) => {
+      const { a, b } = await connectAs(name);
+      await fixture.until(() => b.peers.isConnected('node-a'));
+      expect(fromUtf8(await a.peers.call(b.address, utf8('who'), 10_000))).toBe('response to who');
+    },
+  );
+
+  it.each(['shop.other.svc', '*.web.svc', 'a.b.links-nodes.web.svc', 'links-nodes.web.svc', '*.example.com'])(
+    'rejects a certificate of the same CA for %s',
+    async (name) => {
+      const { a, b } = await connectAs(name);
+      await expect(a.peers.call(b.address, utf8('who'), 10_000)).rejects.toThrow('tls.peer.allowedNames');
+      await fixture.until(() => a.observer.lines.some((line) => line.includes('tls.peer.allowedNames')));
+      expect(b.peers.isConnected('node-a')).toBe(false);
+    },
+  );
+});
+
 describe('mutual TLS between nodes', () => {
   let ours: PeerTls;
   let theirs: PeerTls;

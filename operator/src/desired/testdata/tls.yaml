@@ -379,6 +379,8 @@ spec:
               value: 0.0.0.0:8086
             - name: SHORTLINK_LIVE_TLS_ADDRESS
               value: 0.0.0.0:8087
+            - name: SHORTLINK_TLS_PEER_ALLOWED_NAMES
+              value: '*.links-nodes.web.svc'
             - name: SHORTLINK_TLS_API_CERT_FILE
               value: /etc/shortlink/tls/tls.crt
             - name: SHORTLINK_TLS_API_KEY_FILE

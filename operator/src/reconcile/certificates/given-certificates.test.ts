@@ -7,8 +7,8 @@ import { resources } from '../../desired/resources.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { SecretObject } from '../kube/kube-views.ts';
-import { clusters } from '../kube/watched.ts';
-import { secretOf } from '../testing/given-certificates.ts';
+import { clusters, pods } from '../kube/watched.ts';
+import { secretOf, shareAuthorities } from '../testing/given-certificates.ts';
 import { Scene } from '../testing/scene.ts';
 
 const never = new AbortController().signal;
@@ -219,6 +219,23 @@ describe('user-provided certificates', () => {
     for (let i = 0; i < 60; i++) await scene.round();
     const { status } = await scene.cluster();
     expect(nodePki.read(status?.caBundle ?? '')).toHaveLength(2);
+  });
+
+  it('no pod is replaced if the certificate does not name the pods', async () => {
+    const scene = new Scene();
+    await scene.kubectl.create(resources.secret, secretOf(scene, 'mine'), never);
+    await scene.kubectl.create(resources.secret, secretOf(scene, 'other', ['shop.other.svc']), never);
+    await shareAuthorities(scene, ['mine', 'other']);
+    await scene.want({ tls });
+    await scene.settle();
+    const uids = scene.uids(pods);
+    await scene.want({ tls: { ...tls, secretRef: { name: 'other' } } });
+    await scene.rounds(15);
+    expect(scene.uids(pods)).toEqual(uids);
+    expect((await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded')).toMatchObject({
+      reason: 'Refused',
+      message: expect.stringContaining('*.links-nodes.default.svc'),
+    });
   });
 
   it.each([

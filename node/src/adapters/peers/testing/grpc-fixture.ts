@@ -23,6 +23,7 @@ export interface NodeOptions {
   readonly level?: number | undefined;
   readonly address?: string | undefined;
   readonly tls?: PeerCertificates | undefined;
+  readonly allowedNames?: readonly string[] | undefined;
   readonly queueMaxBytes?: number | undefined;
   readonly snapshotBytesPerSecond?: number | undefined;
   /** A clock that the test controls; the system clock by default. */
@@ -67,6 +68,7 @@ export class GrpcFixture implements PeersFixture {
       },
       listen: options.address ?? '127.0.0.1:0',
       tls: options.tls,
+      allowedNames: options.allowedNames,
       snapshotBytesPerSecond: options.snapshotBytesPerSecond ?? 1e9,
       queueMaxBytes: options.queueMaxBytes ?? 64e6,
       handler: options.handler,
