@@ -91,7 +91,7 @@ describe.skipIf('missing' in helm)('the cluster chart', () => {
     const given = await of({ spec: { tls: { ...spec.tls, mode: 'Secret', secretRef: { name: 'given' } } } });
     expect(given).toMatchObject({ volumes: [{ secret: { secretName: 'given' } }] });
     expect((await of({})).volumes).toBeUndefined();
-    expect(await chart.notes({ spec })).toMatch(/8081:443 &\n {2}curl --cacert/);
+    expect(await chart.notes({ spec })).toMatch(/8081:8085 &\n {2}curl --cacert/);
     expect(await chart.notes({ spec })).not.toContain('http://127.0.0.1:8081');
   });
 

@@ -91,6 +91,10 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute rendering', () => {
     ['must differ', { ingress: { api: { host }, redirect: { host } } }],
     ['sectionName', { httpRoute: { api: { host, parentRefs: [{ name: 'a', sectionName: 'https' }, ...parentRefs] } } }],
     ['at least one Gateway', { httpRoute: { redirect: { host } } }],
+    [
+      'publishPlainText',
+      { ingress: { api: { host } }, spec: { services: { api: { type: 'NodePort' }, publishLivePort: true } } },
+    ],
     ['publishLivePort', { ingress: { api: { host } }, spec: { services: { publishLivePort: false } } }],
     ['pattern', { ingress: { api: { host: `https://${host}` } } }],
   ])('rejects invalid values with an error that contains "%s"', async (message, values) => {

@@ -26,3 +26,10 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- $cluster := lookup "shortlink.dev/v1alpha1" "ShortLinkCluster" .Release.Namespace (include "shortlink-cluster.name" .) }}
 {{- .Values.test.image | default .Values.spec.image | default (dig "status" "defaultImage" "" $cluster) | default (printf "shortlink/node:%s" .Chart.AppVersion) }}
 {{- end }}
+
+{{- /* Returns "true" unless the API Service is certain to have working plain-text ports. Takes the spec. */}}
+{{- define "shortlink-cluster.needsTls" -}}
+{{- $isClusterIP := eq (dig "services" "api" "type" "ClusterIP" .) "ClusterIP" }}
+{{- $hasPlain := or (eq (dig "tls" "mode" "" .) "Disabled") (dig "services" "publishPlainText" $isClusterIP .) }}
+{{- if or (eq (dig "tls" "api" "" .) "Required") (not $hasPlain) }}true{{ end }}
+{{- end }}

@@ -35,6 +35,9 @@ redirect:
 {{- end }}
 {{- $tls := eq (dig "tls" "api" "" $spec) "Required" }}
 {{- $isClusterIP := eq (dig "services" "api" "type" "ClusterIP" $spec) "ClusterIP" }}
+{{- if and (not $tls) (include "shortlink-cluster.needsTls" $spec) }}
+{{- fail (printf "%s.api.host requires the plain-text ports of the API Service; make it a ClusterIP Service, or set spec.services.publishPlainText=true" $key) }}
+{{- end }}
 {{- if not (or $tls (dig "services" "publishLivePort" $isClusterIP $spec)) }}
 {{- fail (printf "%s.api.host requires the live port of the API Service; set spec.services.publishLivePort=true" $key) }}
 {{- end }}

@@ -2091,9 +2091,12 @@ spec:
                           description: >-
                             Whether nodes serve Redis clients, on port 6379 and with TLS on port 6380. Changing it restarts
                             the pods.
+                    publishPlainText:
+                      type: boolean
+                      description: Whether the Service `NAME-api` has plain-text ports besides its TLS ports. If unset, a ClusterIP Service has them, a new NodePort or LoadBalancer Service does not, and an existing one keeps its ports. It has no effect if `tls.mode` is Disabled.
                     publishLivePort:
                       type: boolean
-                      description: Whether the Service `NAME-api` has the plain-text port 8084 for watches, streams and rooms. If unset, the port is published, but never added to an existing NodePort or LoadBalancer Service.
+                      description: Whether the Service `NAME-api` has the plain-text port 8084 for watches, streams and rooms. If unset, the port is published with the other plain-text ports, but never added to an existing NodePort or LoadBalancer Service.
                 disruptionBudget:
                   type: object
                   description: PodDisruptionBudget that limits evictions, such as those of `kubectl drain`.
@@ -2871,6 +2874,10 @@ spec:
                   format: int64
                   description: >-
                     Fencing epoch of the current operator. The cluster rejects admin commands with an earlier epoch.
+                apiURL:
+                  type: string
+                  description: The address of the HTTP API inside Kubernetes. It uses HTTPS if the Service `NAME-api` has that port.
+                  maxLength: 200
                 caBundle:
                   type: string
                   description: PEM-encoded CA certificates that API clients use to verify the nodes' TLS certificates.

@@ -1838,6 +1838,9 @@ export const shortLinkClusterSchema: Schema = {
                 }
               }
             },
+            "publishPlainText": {
+              "type": "boolean"
+            },
             "publishLivePort": {
               "type": "boolean"
             }
@@ -2690,6 +2693,10 @@ export const shortLinkClusterSchema: Schema = {
         "operatorEpoch": {
           "type": "integer",
           "format": "int64"
+        },
+        "apiURL": {
+          "type": "string",
+          "maxLength": 200
         },
         "caBundle": {
           "type": "string",

@@ -1050,8 +1050,14 @@ export interface ServicesSpec {
    */
   readonly api: ServicesApiSpec;
   /**
+   * Whether the Service `NAME-api` has plain-text ports besides its TLS ports. If unset, a ClusterIP Service has them,
+   * a new NodePort or LoadBalancer Service does not, and an existing one keeps its ports. It has no effect if
+   * `tls.mode` is Disabled.
+   */
+  readonly publishPlainText?: boolean;
+  /**
    * Whether the Service `NAME-api` has the plain-text port 8084 for watches, streams and rooms. If unset, the port is
-   * published, but never added to an existing NodePort or LoadBalancer Service.
+   * published with the other plain-text ports, but never added to an existing NodePort or LoadBalancer Service.
    */
   readonly publishLivePort?: boolean;
 }
@@ -1370,6 +1376,8 @@ export interface ShortLinkClusterStatus {
   readonly plan?: PlanStatus;
   /** Fencing epoch of the current operator. The cluster rejects admin commands with an earlier epoch. */
   readonly operatorEpoch?: number;
+  /** The address of the HTTP API inside Kubernetes. It uses HTTPS if the Service `NAME-api` has that port. */
+  readonly apiURL?: string;
   /** PEM-encoded CA certificates that API clients use to verify the nodes' TLS certificates. */
   readonly caBundle?: string;
   /** The feature level of the cluster. Absent while the leader of the meta group does not report one. */

@@ -42,17 +42,26 @@ it.each([
 });
 
 describe('the API Service', () => {
-  const portsOf = (tls: object, type: string): unknown => {
-    const { spec } = apiService(inputOf(tls, { services: { api: { type } } }));
-    return (spec['ports'] as readonly { readonly port: number }[]).map(({ port }) => port);
-  };
+  const plain = [80, 8082, 8084];
+  const secure = [443, 8086, 8087];
 
-  it('has TLS ports by default, except that a LoadBalancer Service has them only if TLS is required', () => {
-    expect(portsOf({}, 'ClusterIP')).toEqual([80, 8082, 8084, 443, 8086, 8087]);
-    expect(portsOf({}, 'LoadBalancer')).toEqual([80, 8082, 8084]);
-    expect(portsOf({ api: 'Required' }, 'LoadBalancer')).toEqual([443, 8086, 8087, 80, 8082, 8084]);
-    expect(portsOf({ mode: 'Disabled' }, 'ClusterIP')).toEqual([80, 8082, 8084]);
-  });
+  it.each([
+    ['ClusterIP', {}, undefined, [...plain, ...secure]],
+    ['ClusterIP', { mode: 'Disabled' }, undefined, plain],
+    ['ClusterIP', {}, false, secure],
+    ['LoadBalancer', {}, undefined, secure],
+    ['NodePort', {}, undefined, secure],
+    ['LoadBalancer', {}, true, [...plain, ...secure]],
+    ['LoadBalancer', { api: 'Required' }, undefined, secure],
+    ['LoadBalancer', { mode: 'Disabled' }, undefined, plain],
+  ])(
+    'of the type %s, with the TLS settings %j and publishPlainText %s, has the ports %j',
+    (type, tls, publishPlainText, expected) => {
+      const services = { api: { type }, ...(publishPlainText !== undefined && { publishPlainText }) };
+      const { spec } = apiService(inputOf(tls, { services }));
+      expect((spec['ports'] as readonly { readonly port: number }[]).map(({ port }) => port)).toEqual(expected);
+    },
+  );
 });
 
 describe('spec.services.api.resp', () => {

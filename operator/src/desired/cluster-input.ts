@@ -150,6 +150,7 @@ export interface ClusterInput {
   readonly services: {
     readonly redirect: ServiceInput & { readonly tlsOffload?: boolean | undefined };
     readonly api: ServiceInput;
+    readonly publishPlainText?: boolean | undefined;
     readonly publishLivePort?: boolean | undefined;
   };
   readonly budgetMode: 'Adaptive' | 'Fixed' | 'Disabled';
@@ -190,8 +191,8 @@ export interface Facts {
   readonly frozenConfig?: string | undefined;
   /** The ConfigMap entries of abandoned updates, which are kept while a pod mounts them. */
   readonly retainedConfigs?: Readonly<Record<string, string>> | undefined;
-  /** Whether the API Service already exists without a plaintext live port. */
-  readonly apiLacksLivePort?: boolean | undefined;
+  /** The names of the API Service's ports, if it exists and is reachable from outside Kubernetes. */
+  readonly externalApiPorts?: readonly string[] | undefined;
   /** Whether the Prometheus operator's PodMonitor CRD is installed. */
   readonly servesPodMonitors?: boolean | undefined;
 }

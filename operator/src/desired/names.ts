@@ -109,6 +109,14 @@ export function podHost({ name, namespace }: Identity, pod: string): string {
   return `${pod}.${objectNames(name).nodesService}.${namespace}.svc`;
 }
 
+export function apiHost({ name, namespace }: Identity): string {
+  return `${objectNames(name).apiService}.${namespace}.svc`;
+}
+
+export function apiUrl(cluster: Identity, hasTls: boolean): string {
+  return `${hasTls ? 'https' : 'http'}://${apiHost(cluster)}`;
+}
+
 /** Returns the DNS name that a pod advertises to its peers. `pattern` is `spec.region.peerHost`. */
 export function peerHost(cluster: Identity, pattern: string | undefined, pod: string): string {
   return pattern?.replace('{pod}', () => pod) ?? podHost(cluster, pod);

@@ -40,14 +40,32 @@ export function redirectService(cluster: ClusterInput): Service {
 }
 
 /**
- * The Service for API clients. It targets container ports by name, so each Service port routes only to the pods that
- * have that port. An external Service gets TLS ports only if TLS is required, because the Service may share its
- * external address with other listeners that already use those ports.
+ * Decides which ports the API Service has. Outside Kubernetes, tokens travel in plain text only on request. An external
+ * Service that exists keeps its ports, because a load balancer may terminate TLS in front of the plain-text ones, and
+ * other listeners on its address may already use the TLS ones.
  */
-export function apiService(
-  cluster: ClusterInput,
-  { apiLacksLivePort = false }: Pick<Facts, 'apiLacksLivePort'> = {},
-): Service {
+export function publishedApiPorts(
+  { services: { api, publishPlainText, publishLivePort }, pod }: ClusterInput,
+  { externalApiPorts }: Pick<Facts, 'externalApiPorts'>,
+): Readonly<Record<'hasTls' | 'hasPlain' | 'hasLive', boolean>> {
+  const isInternal = api.type === 'ClusterIP';
+  const existing = isInternal ? undefined : externalApiPorts;
+  const hadPlain = existing?.includes('http') === true;
+  const hasPlain = pod.tlsSecret === undefined || (publishPlainText ?? (isInternal || hadPlain));
+  const staysPlain =
+    publishPlainText === undefined && hadPlain && !existing.includes('https') && pod.requiresTls !== true;
+  return {
+    hasTls: pod.tlsSecret !== undefined && !staysPlain,
+    hasPlain,
+    hasLive: publishLivePort ?? (hasPlain && (!hadPlain || existing.includes('live'))),
+  };
+}
+
+/**
+ * The Service for API clients. It targets container ports by name, so each Service port routes only to the pods that
+ * have that port.
+ */
+export function apiService(cluster: ClusterInput, facts: Pick<Facts, 'externalApiPorts'> = {}): Service {
   const { apiService: name } = objectNames(cluster.name);
   const http = { ...servicePort('http', 80), targetPort: 'api' };
   const grpc = { ...servicePort('grpc', ports.grpc), appProtocol: 'kubernetes.io/h2c' };
@@ -62,15 +80,13 @@ export function apiService(
     servicePort('tls-live', tlsPorts['tls-live']),
     ...resp('tls-resp'),
   ];
-  const { api, publishLivePort } = cluster.services;
-  // An operator upgrade must not open a plaintext port on an externally reachable Service.
-  const hasLive = publishLivePort ?? (api.type === 'ClusterIP' || !apiLacksLivePort);
-  const plain = [http, grpc, ...(hasLive ? [servicePort('live', livePort)] : []), ...resp('resp')];
-  const { tlsSecret, requiresTls = false } = cluster.pod;
-  // The TLS ports come first, because some load balancers health-check only the first port.
-  if (requiresTls) return clientService(cluster, name, api, [...tls, ...plain]);
-  const offersTls = tlsSecret !== undefined && api.type === 'ClusterIP';
-  return clientService(cluster, name, api, [...plain, ...(offersTls ? tls : [])]);
+  const { hasTls, hasPlain, hasLive } = publishedApiPorts(cluster, facts);
+  const live = hasLive ? [servicePort('live', livePort)] : [];
+  const plain = hasPlain ? [http, grpc, ...live, ...resp('resp')] : live;
+  const secure = hasTls ? tls : [];
+  // Some load balancers health-check only the first port.
+  const isTlsFirst = cluster.pod.requiresTls === true || !hasPlain;
+  return clientService(cluster, name, cluster.services.api, isTlsFirst ? [...secure, ...plain] : [...plain, ...secure]);
 }
 
 function clientService(

@@ -11,6 +11,8 @@ export interface TlsIntent {
   readonly dnsNames: readonly string[];
   /** The entry in `dnsNames` that `spec.region.peerHost` adds. */
   readonly peerName?: string | undefined;
+  /** The API Service's entry in `dnsNames`, if the applications of ShortLinkAPIKeys connect to it. */
+  readonly apiName?: string | undefined;
   readonly durationMs: number;
   readonly renewBeforeMs: number;
 }

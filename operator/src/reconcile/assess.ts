@@ -64,7 +64,7 @@ export interface Assessment {
   readonly due: DueUpload | undefined;
   readonly plan: Plan;
   /** The status fields on which later assessments depend. */
-  readonly records: Pick<ShortLinkClusterStatus, 'objectStore' | 'workingTemplate'>;
+  readonly records: Pick<ShortLinkClusterStatus, 'objectStore' | 'workingTemplate' | 'apiURL'>;
 }
 
 /**
@@ -132,7 +132,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     uploadReason: due?.because,
     tls: input.secrets.tls,
   };
-  const records = { objectStore, ...(record !== undefined && { workingTemplate: record }) };
+  const records = { objectStore, apiURL: wanted.apiUrl, ...(record !== undefined && { workingTemplate: record }) };
   return { image, wanted, patches, observed, due, records, plan: makePlan(observed, intentOf(cluster, settled)) };
 }
 

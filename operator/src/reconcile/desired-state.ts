@@ -7,11 +7,12 @@ import type { ClusterInput, Facts } from '../desired/cluster-input.ts';
 import { adminTokenSecret, settledInitialReplicas } from '../desired/configuration.ts';
 import { desiredObjects } from '../desired/desired-objects.ts';
 import type { DesiredObject } from '../desired/desired-objects.ts';
-import { objectNames, podHashAnnotation } from '../desired/names.ts';
+import { apiUrl, objectNames, podHashAnnotation } from '../desired/names.ts';
 import { initialNodeCount } from '../desired/node-options.ts';
 import { podHash } from '../desired/pod-hash.ts';
 import { rolloutConfigKey } from '../desired/pod-volumes.ts';
 import { resources } from '../desired/resources.ts';
+import { publishedApiPorts } from '../desired/services.ts';
 import type { Observed } from '../plan/observed.ts';
 import type { KubeObject } from '../ports/kube-api.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
@@ -30,6 +31,7 @@ export interface DesiredState {
   readonly outdated: readonly string[];
   readonly stray: Observed['strayObjects'];
   readonly templateHash: string;
+  readonly apiUrl: string;
   /** Number of initial nodes; undefined once the cluster has formed. */
   readonly initialNodeCount: number | undefined;
   readonly statefulSet: (replicas: number) => DesiredObject;
@@ -77,7 +79,7 @@ export function desiredState({
     ...health,
     frozenConfig: unsupported && config?.data?.['node.yaml'],
     retainedConfigs: retainedConfigs(config, cached.pods, templateHash),
-    apiLacksLivePort: api?.spec?.ports?.every((port) => port.name !== 'live'),
+    externalApiPorts: externalPorts(api),
     servesPodMonitors: caches.absence(resources.podMonitor) === undefined,
     claimTemplate: claimTemplateOf(set),
   };
@@ -107,6 +109,7 @@ export function desiredState({
     createOnly: new Set(secret.map(nameOf)),
     outdated: [...missing, ...changed],
     stray,
+    apiUrl: apiUrl(input, publishedApiPorts(input, facts).hasTls),
     templateHash,
     initialNodeCount: facts.formed ? undefined : initialNodeCount(input, facts),
     statefulSet: (replicas) => statefulSetOf(input, { ...facts, replicas }),
@@ -134,6 +137,11 @@ function unusedTokens(
 ): KubeObject | undefined {
   const needed = [previous?.pod.tokensSecret, ...pods.map((pod) => mountedSecret(pod, 'tokens'))];
   return replacedTokens === undefined || needed.includes(replacedTokens.metadata.name) ? undefined : replacedTokens;
+}
+
+function externalPorts(service: ServiceObject | undefined): Facts['externalApiPorts'] {
+  const { type = 'ClusterIP', ports = [] } = service?.spec ?? {};
+  return type === 'ClusterIP' ? undefined : ports.flatMap(({ name }) => name ?? []);
 }
 
 function claimTemplateOf(set: StatefulSetObject | undefined): Facts['claimTemplate'] {

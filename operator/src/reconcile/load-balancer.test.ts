@@ -56,7 +56,7 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
 it('publishLivePort adds the live port to an existing LoadBalancer, and unsetting the field does not remove the port', async () => {
   const scene = new Scene();
   const hasLivePort = async (services: object) => {
-    await scene.want({ services: { api: { type: 'LoadBalancer' }, ...services } });
+    await scene.want({ services: { api: { type: 'LoadBalancer' }, publishPlainText: true, ...services } });
     await scene.settle();
     const api: ServiceObject | undefined = await scene.kubectl.get(
       resources.service,
@@ -70,4 +70,37 @@ it('publishLivePort adds the live port to an existing LoadBalancer, and unsettin
   expect(await hasLivePort({})).toBe(false);
   expect(await hasLivePort({ publishLivePort: true })).toBe(true);
   expect(await hasLivePort({})).toBe(true);
+});
+
+it('an external API Service keeps its ports until the spec changes them, and a newly exposed one has only TLS', async () => {
+  const scene = new Scene();
+  const key = { namespace: 'default', name: 'links-api' };
+  const after = async (services: object) => {
+    await scene.want({ services });
+    const { status } = await scene.settle();
+    const api: ServiceObject | undefined = await scene.kubectl.get(resources.service, key, never);
+    return [status?.apiURL, api?.spec?.ports?.map(({ name }) => name).join(' ')];
+  };
+  const external = { api: { type: 'LoadBalancer' } };
+  const onlyTls = ['https://links-api.default.svc', 'https tls-grpc tls-live'];
+  await after({});
+  expect(await after(external)).toEqual(onlyTls);
+
+  // The Service as release 0.10 created it, behind a load balancer that terminates TLS.
+  const ports = Object.entries({ http: 80, grpc: 8082, live: 8084 }).map(([name, port]) => ({
+    name,
+    port,
+    protocol: 'TCP',
+  }));
+  const { apiVersion, kind, metadata, spec } = (await scene.kubectl.get(
+    resources.service,
+    key,
+    never,
+  )) as ServiceObject;
+  const { labels = {}, ownerReferences = [] } = metadata;
+  const released = { apiVersion, kind, metadata: { ...key, labels, ownerReferences }, spec: { ...spec, ports } };
+  await scene.kubectl.apply(resources.service, released, { fieldManager: 'shortlink-operator', force: true }, never);
+  expect(await after(external)).toEqual(['http://links-api.default.svc', 'http grpc live']);
+  expect(await after({ ...external, publishPlainText: false })).toEqual(onlyTls);
+  expect(await after(external)).toEqual(onlyTls);
 });

@@ -1,5 +1,5 @@
 {{- $name := include "shortlink-cluster.name" . }}
-{{- $requiresTls := eq (dig "tls" "api" "" .Values.spec) "Required" }}
+{{- $requiresTls := include "shortlink-cluster.needsTls" .Values.spec }}
 {{- $image := include "shortlink-cluster.testImage" . }}
 {{- $usual := regexMatch "^shortlink/node([:@]|$)" $image | ternary "Never" "IfNotPresent" }}
 {{- $policy := .Values.test.pullPolicy | default .Values.spec.imagePullPolicy | default $usual }}

@@ -193,18 +193,18 @@ spec:
     shortlink.dev/cluster: links
     app.kubernetes.io/component: node
   ports:
-    - name: http
-      port: 80
-      targetPort: api
+    - name: https
+      port: 443
+      targetPort: tls-api
       protocol: TCP
-    - name: grpc
-      port: 8082
-      targetPort: grpc
+      appProtocol: https
+    - name: tls-grpc
+      port: 8086
+      targetPort: tls-grpc
       protocol: TCP
-      appProtocol: kubernetes.io/h2c
-    - name: live
-      port: 8084
-      targetPort: live
+    - name: tls-live
+      port: 8087
+      targetPort: tls-live
       protocol: TCP
 ---
 apiVersion: policy/v1
@@ -338,6 +338,8 @@ spec:
               value: 0.0.0.0:8086
             - name: SHORTLINK_LIVE_TLS_ADDRESS
               value: 0.0.0.0:8087
+            - name: SHORTLINK_TLS_PEER_ALLOWED_NAMES
+              value: '*.links-nodes.web.svc'
             - name: SHORTLINK_TLS_API_CERT_FILE
               value: /etc/shortlink/tls/tls.crt
             - name: SHORTLINK_TLS_API_KEY_FILE

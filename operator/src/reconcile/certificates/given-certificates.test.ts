@@ -238,6 +238,17 @@ describe('user-provided certificates', () => {
     });
   });
 
+  it('the certificate must name the API Service if applications get keys', async () => {
+    const scene = new Scene();
+    await scene.kubectl.create(resources.secret, secretOf(scene, 'mine'), never);
+    await scene.want({ tls, keyResources: { namespaces: [{ name: 'web', roles: ['member'] }] } });
+    await scene.settle();
+    expect((await scene.cluster()).status?.conditions?.find(({ type }) => type === 'CertificatesValid')).toMatchObject({
+      reason: 'NamesMissing',
+      message: expect.stringContaining('links-api.default.svc'),
+    });
+  });
+
   it.each([
     ['NamesMissing', (scene: Scene) => secretOf(scene, 'mine', ['example.com'])],
     ['SecretDamaged', (scene: Scene) => ({ ...secretOf(scene, 'mine', []), data: { 'tls.crt': btoa('?') } })],

@@ -3,7 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { durationMs } from '../../crd/duration.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { certificateNames } from '../../desired/certificate-secrets.ts';
-import { objectNames, peerHost } from '../../desired/names.ts';
+import { apiHost, objectNames, peerHost } from '../../desired/names.ts';
 import type { TlsIntent } from '../../plan/intent.ts';
 
 /** Returns the desired certificates for traffic between nodes, or undefined if `spec.tls.mode` is Disabled. */
@@ -20,6 +20,7 @@ export function tlsIntentOf({ metadata, spec }: ShortLinkCluster): TlsIntent | u
     nodesSecret: secretRef?.name ?? nodesTls,
     dnsNames: certificateNames({ name, namespace }, pattern),
     peerName: pattern === undefined ? undefined : peerHost({ name, namespace }, pattern, '*'),
+    apiName: (spec.keyResources?.namespaces ?? []).length === 0 ? undefined : apiHost({ name, namespace }),
     durationMs: checked(duration),
     renewBeforeMs: checked(renewBefore),
   };

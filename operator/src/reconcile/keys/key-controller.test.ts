@@ -69,6 +69,15 @@ describe('a ShortLinkAPIKey', () => {
 describe('the Secret', () => {
   const metadata = { namespace: 'web', name: 'shop' };
 
+  it.each([
+    [{ tls: { mode: 'Secret', secretRef: { name: 'own' } } }, {}],
+    [{ services: { api: { type: 'LoadBalancer' } } }, { apiURL: 'https://links-api.platform.svc' }],
+  ])('has an HTTPS address if the cluster has the spec %j', async (spec, status) => {
+    await rig.allow(roles, spec, status);
+    await issue();
+    expect(secretText(rig.secret(), 'SHORTLINK_API')).toBe('https://links-api.platform.svc');
+  });
+
   it('is never taken over, and another name resolves the conflict', async () => {
     rig.client.create(resources.secret, { apiVersion: 'v1', kind: 'Secret', metadata });
     const before = rig.secret();

@@ -5,7 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { ShortLinkAPIKey } from '../../crd/shortlink-api-key.gen.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { declarationPatch, declaredMetadata } from '../../desired/declared-metadata.ts';
-import { objectNames } from '../../desired/names.ts';
+import { apiUrl } from '../../desired/names.ts';
 import { resources } from '../../desired/resources.ts';
 import { keyOfObject } from '../../ports/resource-key.ts';
 import { secretText } from '../certificates/secret-states.ts';
@@ -108,14 +108,14 @@ export class KeySecret {
   }
 }
 
-/**
- * Unless TLS is required, only a ClusterIP Service has an HTTPS port, and only the certificates that the operator
- * requests are known to include the Service's name.
- */
-export function apiUrlOf({ metadata, spec: { tls, services } }: ShortLinkCluster): string {
-  const isOffered = (tls.mode === 'Managed' || tls.mode === 'CertManager') && services.api.type === 'ClusterIP';
-  const scheme = tls.api === 'Required' || isOffered ? 'https' : 'http';
-  return `${scheme}://${objectNames(metadata.name).apiService}.${metadata.namespace}.svc`;
+/** Until the status has the address, an external Service may be one that exists without TLS ports. */
+export function apiUrlOf({
+  metadata: { name, namespace = '' },
+  spec: { tls, services },
+  status,
+}: ShortLinkCluster): string {
+  const hasTls = tls.mode !== 'Disabled' && (tls.api === 'Required' || services.api.type === 'ClusterIP');
+  return status?.apiURL ?? apiUrl({ name, namespace }, hasTls);
 }
 
 /** The annotations change only together with the token. An owner reference may be missing after a restore. */

@@ -30,7 +30,7 @@ export interface ConfigMapObject extends KubeObject {
 }
 
 export interface ServiceObject extends KubeObject {
-  readonly spec?: { readonly ports?: readonly { readonly name?: string }[] };
+  readonly spec?: { readonly type?: string; readonly ports?: readonly { readonly name?: string }[] };
 }
 
 export interface ConditionView {

@@ -42,7 +42,7 @@ export function certificatesVerdict(
 
 function ofCertificate(
   { notBeforeMs, notAfterMs, dnsNames, trusted }: CertificateState,
-  { mode, dnsNames: wanted, peerName, nodesSecret, renewBeforeMs }: TlsIntent,
+  { mode, dnsNames: wanted, peerName, apiName, nodesSecret, renewBeforeMs }: TlsIntent,
   nowMs: number,
 ): Verdict {
   const end = timeText(notAfterMs);
@@ -53,7 +53,7 @@ function ofCertificate(
     return notYetValid(`The certificate in Secret ${nodesSecret}`, notBeforeMs, remedy);
   }
   const [pods = ''] = wanted;
-  const absent = [pods, peerName ?? pods].find((name) => !dnsNames.includes(name));
+  const absent = [pods, peerName ?? pods, apiName ?? pods].find((name) => !dnsNames.includes(name));
   if (absent !== undefined)
     return verdict(
       type,

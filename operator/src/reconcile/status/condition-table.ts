@@ -240,8 +240,8 @@ export const conditionTable = {
         'Delete it, choose another cluster name, or use mode `Secret`.',
       ),
       NamesMissing: off(
-        'The certificate does not contain the names of the pods, so nodes reject it.',
-        'Issue it for `*.NAME-nodes.NAMESPACE.svc`.',
+        'The certificate does not contain the names of the pods, so nodes reject it, or that of the API Service, so the applications of ShortLinkAPIKeys do.',
+        'Issue it for `*.NAME-nodes.NAMESPACE.svc` and `NAME-api.NAMESPACE.svc`.',
       ),
       CertManagerMissing: off(
         'The API server does not serve `cert-manager.io/v1`, or the operator lacks permission to use it.',
