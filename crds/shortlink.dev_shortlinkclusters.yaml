@@ -2480,7 +2480,7 @@ spec:
                   description: The generation of the specification that this status describes, or -1 if there is none yet.
                 conditions:
                   type: array
-                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, JobsHealthy, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Reconciling, Blocked, Stalled, Paused, Suspended.'
+                  description: 'The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling, Upgrading, UploadsHealthy, BackupsCurrent, JobsHealthy, RingBalanced, StorageResizing, CertificatesValid, ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, NodesCurrent, Monitored, DomainsSynced, Reconciling, Blocked, Stalled, Paused, Suspended.'
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]

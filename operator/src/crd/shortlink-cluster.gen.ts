@@ -1305,8 +1305,8 @@ export interface ShortLinkClusterStatus {
   /**
    * The state of the cluster. Each condition has a reason. The types are: Ready, Progressing, Degraded, Scaling,
    * Upgrading, UploadsHealthy, BackupsCurrent, JobsHealthy, RingBalanced, StorageResizing, CertificatesValid,
-   * ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, Monitored, DomainsSynced, Reconciling, Blocked, Stalled,
-   * Paused, Suspended.
+   * ZonesKnown, PodsSpread, RegionsHealthy, SizeAdvised, NodesCurrent, Monitored, DomainsSynced, Reconciling, Blocked,
+   * Stalled, Paused, Suspended.
    */
   readonly conditions?: readonly ConditionsItemStatus[];
   /** ID assigned when the cluster formed. */

@@ -17,6 +17,18 @@ async function released(): Promise<Scene> {
   return scene;
 }
 
+it("the status says while nodes are older than the operator's release", { tags: ['integration'] }, async () => {
+  const scene = await released();
+  const condition = async () => (await scene.settle()).status?.conditions?.find(({ type }) => type === 'NodesCurrent');
+  expect(await condition()).toMatchObject({
+    status: 'False',
+    reason: 'Outdated',
+    message: expect.stringMatching(/links-0 \(0\.10\.0\).*spec\.image/),
+  });
+  await scene.want({ image: next });
+  expect(await condition()).toMatchObject({ status: 'True', reason: 'Current' });
+});
+
 describe('the feature level after an upgrade', () => {
   it(
     'is raised after a day, and the cluster does not report Progressing during that day',

@@ -70,6 +70,7 @@ const conditions: Readonly<Record<keyof typeof conditionTable, keyof typeof cond
   PodsSpread: 'advised',
   Monitored: 'advised',
   SizeAdvised: 'advised',
+  NodesCurrent: 'advised',
   Degraded: 'failure',
   Blocked: 'failure',
   Stalled: 'failure',

@@ -336,6 +336,17 @@ export const conditionTable = {
       ),
     },
   },
+  NodesCurrent: {
+    meaning: 'The nodes run the operator’s release or a later one. An operator upgrade does not upgrade them.',
+    reasons: {
+      Current: on('No responding node is older than the operator.', ''),
+      Outdated: off(
+        'Some nodes lack the fixes of the operator’s release.',
+        '[Upgrade the cluster](../operations/upgrade.md#upgrade-a-cluster-on-kubernetes).',
+      ),
+      NoAnswer: unknown('No node reports its release.', 'See `Ready`.'),
+    },
+  },
   DomainsSynced: {
     meaning: 'The domains match `spec.domains`. This condition is present only if that list is not empty.',
     reasons: {

@@ -29,6 +29,7 @@ import { jobsRunning, partitionVerdict, withHealth } from './health-status.ts';
 import { quorumLossText, sharedMachineText } from './outage-text.ts';
 import { readyPodCount } from './ready-pods.ts';
 import { regionsVerdict } from './region-status.ts';
+import { releaseVerdict } from './release-status.ts';
 import { lossSentences, ringVerdict } from './ring-status.ts';
 import { rolloutVerdicts } from './rollout-status.ts';
 import { sentence } from './sentence.ts';
@@ -115,6 +116,7 @@ function verdicts(situation: Situation): Verdict[] {
     podsSpread(observed),
     ...(regions === undefined ? [] : [regions]),
     sizeAdvised(situation),
+    releaseVerdict(observed),
     ...monitored(situation),
     ...(situation.domains === undefined ? [] : [situation.domains]),
     ...rolloutVerdicts(situation, activityText(cluster, situation.plan)),
