@@ -356,6 +356,20 @@ spec:
                       x-kubernetes-validations:
                         - rule: duration(self) <= duration('8760h')
                           message: must be at most 8760h
+                    schedule:
+                      type: string
+                      description: >-
+                        The times at which the operator starts a backup, with the syntax of a CronJob. `interval` still
+                        limits the time between two backups, also while the operator is down. Ignored in a joining region.
+                      maxLength: 100
+                      x-kubernetes-validations:
+                        - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)| *([0-9*?,/-]+ +){3}([0-9*?,/-]|[A-Za-z]{3})+ +([0-9*?,/-]|[A-Za-z]{3})+ *)$')
+                          message: must be five cron fields, such as "0 3 * * MON-FRI", or @hourly, @daily, @weekly, @monthly or @yearly
+                    timeZone:
+                      type: string
+                      description: IANA name of the schedule's time zone. Defaults to UTC.
+                      maxLength: 64
+                      pattern: ^[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*$
                     keep:
                       type: string
                       description: >-
@@ -2793,6 +2807,10 @@ spec:
                       type: string
                       format: date-time
                       description: When a backup was last verified. `BackupsCurrent` reports any damage.
+                    nextScheduleTime:
+                      type: string
+                      format: date-time
+                      description: When `spec.backup.schedule` is next due.
                     lastJobID:
                       type: integer
                       format: int64

@@ -14,7 +14,7 @@ import type {
   UploadReport,
 } from '../src/ports/cluster-api.ts';
 import { ClusterError, TokenRejectedError } from '../src/ports/cluster-api.ts';
-import type { BackupReport } from '../src/ports/recovery-api.ts';
+import type { BackupJob, BackupJobKind, BackupReport } from '../src/ports/recovery-api.ts';
 import { claims } from '../src/reconcile/kube/watched.ts';
 import { applyCommand } from './admin-commands.ts';
 import { ClusterModel, usualLevel } from './cluster-model.ts';
@@ -270,6 +270,13 @@ export class ClusterDouble implements PodRuntime, ClusterApi {
   async backups(address: string): Promise<BackupReport> {
     this.#at(address);
     return this.backupReport;
+  }
+
+  async queueBackupJob(address: string, kind: BackupJobKind, backupName: string): Promise<BackupJob> {
+    const { jobs } = await this.backups(address);
+    const job = { id: jobs.length + 1, kind, backupName, state: 'queued', bytes: 0, bytesDone: 0, message: '' };
+    this.backupReport = { ...this.backupReport, jobs: [...jobs, job] };
+    return job;
   }
 
   #map(): NonNullable<NodeReport['map']> {

@@ -97,6 +97,8 @@ spec:
     keep: 2160h
     pathStyle: Always
     region: eu-west-1
+    schedule: 30 3 * * *
+    timeZone: Europe/Berlin
     url: s3://backups/links
     verifyInterval: 24h
     verifyRows: true
@@ -115,6 +117,8 @@ spec:
       at: 2026-12-01T10:00:00Z
       clusterID: 96d2f0a4-5a92-4c1e-9d3b-0123456789ab
       copy: true
+      discard:
+        - 0c6e1b7d-5a92-4c1e-9d3b-0123456789ab
       mode: Copy
       skipDamaged: true
       takeOver: false
@@ -426,6 +430,7 @@ spec:
       resp: true
       type: LoadBalancer
     publishLivePort: false
+    publishPlainText: true
     redirect:
       annotations:
         example.com/dns: go.example.com

@@ -241,6 +241,15 @@ export const shortLinkClusterSchema: Schema = {
               "pattern": "^([0-9]+(ms|s|m|h))+$",
               "maxLength": 20
             },
+            "schedule": {
+              "type": "string",
+              "maxLength": 100
+            },
+            "timeZone": {
+              "type": "string",
+              "pattern": "^[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*$",
+              "maxLength": 64
+            },
             "keep": {
               "type": "string",
               "default": "720h",
@@ -2605,6 +2614,10 @@ export const shortLinkClusterSchema: Schema = {
               "maxLength": 63
             },
             "verifiedAt": {
+              "type": "string",
+              "format": "date-time"
+            },
+            "nextScheduleTime": {
               "type": "string",
               "format": "date-time"
             },

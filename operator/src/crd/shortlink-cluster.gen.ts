@@ -278,6 +278,13 @@ export interface BackupSpec {
   readonly allowOtherClusters: boolean;
   /** Interval between scheduled backups. With 0s, backups are made only on request. */
   readonly interval: string;
+  /**
+   * The times at which the operator starts a backup, with the syntax of a CronJob. `interval` still limits the time
+   * between two backups, also while the operator is down. Ignored in a joining region.
+   */
+  readonly schedule?: string;
+  /** IANA name of the schedule's time zone. Defaults to UTC. */
+  readonly timeZone?: string;
   /** How long a backup is kept. The newest one is always kept. Deleted data remains in backups for this long. */
   readonly keep: string;
   /** Interval between verifications of the newest backup. With 0s, backups are verified only on request. */
@@ -1511,6 +1518,8 @@ export interface BackupStatus {
   readonly lastName?: string;
   /** When a backup was last verified. `BackupsCurrent` reports any damage. */
   readonly verifiedAt?: string;
+  /** When `spec.backup.schedule` is next due. */
+  readonly nextScheduleTime?: string;
   /** ID of the last backup job whose result was published as a Kubernetes event. */
   readonly lastJobID?: number;
   /** IDs of the jobs before `lastJobID` that have not ended, because a backup overtook them. */

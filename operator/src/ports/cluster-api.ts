@@ -2,7 +2,7 @@
 import type { SiteField } from '@shortlink/common/domain-site.ts';
 import type { ClusterProblem } from '@shortlink/common/health-states.ts';
 import type { ShardListing, SplitRequest } from '@shortlink/common/shard-listing.ts';
-import type { BackupReport } from './recovery-api.ts';
+import type { BackupJob, BackupJobKind, BackupReport } from './recovery-api.ts';
 
 /** One node's report about itself and the cluster. */
 export interface NodeReport {
@@ -206,6 +206,11 @@ export interface ClusterApi {
   report(address: string, signal: AbortSignal): Promise<NodeReport>;
   uploads(address: string, signal: AbortSignal): Promise<readonly UploadReport[]>;
   backups(address: string, signal: AbortSignal): Promise<BackupReport>;
+  /**
+   * If `name` is empty, a new backup is named with a timestamp, and the other kinds of job act on the newest backup.
+   * A name that is taken or unknown causes a rejection.
+   */
+  queueBackupJob(address: string, kind: BackupJobKind, name: string, signal: AbortSignal): Promise<BackupJob>;
   shards(address: string, signal: AbortSignal): Promise<ShardListing>;
   /**
    * Starts a split or merge.

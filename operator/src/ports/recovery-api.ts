@@ -47,11 +47,6 @@ export interface BackupJob {
 /** The calls that only the kubectl plugin makes. They fail in the same way as `ClusterApi` calls. */
 export interface RecoveryApi {
   listBackups(address: string, signal: AbortSignal): Promise<BackupList>;
-  /**
-   * If `name` is empty, a new backup is named with a timestamp, and the other kinds of job act on the newest backup.
-   * A name that is taken or unknown causes a rejection.
-   */
-  queueBackupJob(address: string, kind: BackupJobKind, name: string, signal: AbortSignal): Promise<BackupJob>;
   keepHistory(address: string, skipDamaged: boolean, signal: AbortSignal): Promise<KeepOutcome>;
   salvage(address: string, request: SalvageRequest, signal: AbortSignal): Promise<SalvageProgress>;
 }

@@ -36,6 +36,7 @@ import { viewCluster } from './observe/view-cluster.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { WarningReader } from './observe/warnings.ts';
 import type { PodRetries } from './pod-retries.ts';
+import { runBackupSchedule } from './schedules/backup-schedule.ts';
 import { newBackupEvents } from './status/backup-status.ts';
 import { conditionsAfterFailure } from './status/conditions.ts';
 import type { ClusterEvent } from './status/event-table.ts';
@@ -170,6 +171,8 @@ export class Reconciler {
       queryDetails(cluster, clusterApi, view.address, signal),
       syncDomains(cluster, { clusterApi, publish: this.#options.publishClusterEvent }, view, signal),
     ]);
+    const reported = { address: view.address, report: backups, nowMs };
+    const nextBackupMs = await runBackupSchedule(cluster, clusterApi, reported, signal);
     const requested = done.step?.action.kind === 'upload' ? due : undefined;
     const status = statusOf({
       cluster,
@@ -183,21 +186,21 @@ export class Reconciler {
       upload: uploadStatus(cluster, { requested, shards: uploads, nowMs }),
       uploads,
       backups,
+      nextBackupMs,
       listing,
       domains,
       podMonitorProblem: caches.absence(resources.podMonitor),
     });
     await this.#writeStatus(cluster, status, signal);
-    const events = [
-      newReshardingEvents(cluster, listing),
-      newBackupEvents(cluster, backups),
-      newFailureEvents(cluster, status),
-    ];
-    for (const event of [...events.flat(), ...newHealthEvents(cluster, observed)])
-      this.#options.publishClusterEvent(event);
+    this.#publishAll(newReshardingEvents(cluster, listing), newBackupEvents(cluster, backups));
+    this.#publishAll(newFailureEvents(cluster, status), newHealthEvents(cluster, observed));
     if (done.cause !== undefined) throw done.cause;
     if (plan.steps.length > 0) return { requeueAfterMs: afterStepMs };
     return { requeueAfterMs: plan.waitingFor === undefined ? steadyMs : whileWaitingMs };
+  }
+
+  #publishAll(...events: readonly (readonly ClusterEvent[])[]): void {
+    for (const event of events.flat()) this.#options.publishClusterEvent(event);
   }
 
   async #view(clusterApi: ClusterApi, pods: readonly PodObject[], signal: AbortSignal): Promise<ClusterView> {

@@ -101,6 +101,7 @@ beforeAll(async () => {
     report: async (address, signal) => ({ ...(await clusterApi.report(address, signal)), waitingFor: note }),
     uploads: async (...args) => clusterApi.uploads(...args),
     backups: async (...args) => clusterApi.backups(...args),
+    queueBackupJob: async (...args) => clusterApi.queueBackupJob(...args),
     shards: async (...args) => clusterApi.shards(...args),
     reshard: async (...args) => clusterApi.reshard(...args),
     cancelResharding: async (...args) => clusterApi.cancelResharding(...args),

@@ -45,7 +45,7 @@ export class PluginRig {
   kube: KubeApi;
   clusterApi: ClusterApi;
   /** The API calls that only the plugin makes. Each call fails unless the test overrides it. */
-  recovery: RecoveryApi = {
+  recovery: RecoveryApi & Pick<ClusterApi, 'queueBackupJob'> = {
     listBackups: unexpected,
     queueBackupJob: unexpected,
     keepHistory: unexpected,

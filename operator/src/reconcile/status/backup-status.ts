@@ -4,6 +4,7 @@ import { durationMs } from '../../crd/duration.ts';
 import type { BackupStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { BackupJob, BackupReport } from '../../ports/recovery-api.ts';
 import { timeText } from '../kube/time-text.ts';
+import { backupSchedule } from '../schedules/backup-schedule.ts';
 import type { ClusterEvent } from './event-table.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
@@ -45,10 +46,19 @@ export function backupStatus({ status }: ShortLinkCluster, report: BackupReport 
   return Object.keys(backup).length === 0 ? undefined : backup;
 }
 
+export function withSchedule(backup: BackupStatus | undefined, nextMs: number | undefined): BackupStatus | undefined {
+  const { nextScheduleTime: _, ...rest } = backup ?? {};
+  if (nextMs !== undefined) return { ...rest, nextScheduleTime: timeText(nextMs) };
+  return Object.keys(rest).length === 0 ? undefined : rest;
+}
+
 /** Returns no verdict for a cluster without a backup bucket. */
-export function backupVerdicts({ spec }: ShortLinkCluster, report: BackupReport | undefined): Verdict[] {
-  const { url, interval = '' } = spec.backup ?? {};
+export function backupVerdicts(cluster: ShortLinkCluster, report: BackupReport | undefined): Verdict[] {
+  const { url, interval = '' } = cluster.spec.backup ?? {};
   if (url === undefined) return [];
+  const schedule = backupSchedule(cluster);
+  if (schedule !== undefined && 'problem' in schedule)
+    return [verdict('BackupsCurrent', 'WrongSchedule', schedule.problem)];
   if (report === undefined) return [verdict('BackupsCurrent', 'NoAnswer', 'No node reports the state of backups.')];
   // Until a changed URL has been rolled out, the report describes the former bucket.
   if (report.url !== undefined && report.url !== url)

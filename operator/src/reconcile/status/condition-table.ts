@@ -166,6 +166,10 @@ export const conditionTable = {
       Current: on('Backups and verifications are on schedule.', ''),
       NoBackupYet: unknown('The bucket has no backup yet.', 'Wait, or run `kubectl shortlink backup create`.'),
       NoAnswer: unknown('No node reports the state of backups.', 'See `Ready`.'),
+      WrongSchedule: off(
+        '`spec.backup.schedule` or its time zone is invalid, so only the interval applies.',
+        'Correct the field.',
+      ),
       BackupOverdue: off(
         'A scheduled backup has not completed, or the newest backup is not in the backup store or has a future date.',
         'Run `kubectl shortlink backup create --wait`, which shows the error.',

@@ -10,7 +10,7 @@ import type {
 import { selectorText } from '../../desired/names.ts';
 import type { ClusterNode, ClusterState, Observed } from '../../plan/observed.ts';
 import { timeText } from '../kube/time-text.ts';
-import { backupStatus } from './backup-status.ts';
+import { backupStatus, withSchedule } from './backup-status.ts';
 import { conditionsOf } from './conditions.ts';
 import type { Situation } from './conditions.ts';
 import { stepText } from './event-text.ts';
@@ -26,6 +26,8 @@ export interface StatusInput extends Situation {
   readonly image: string;
   /** The most recently requested upload. */
   readonly upload: ShortLinkClusterStatus['upload'];
+  /** When `spec.backup.schedule` is next due. */
+  readonly nextBackupMs?: number | undefined;
   /** The listing of the cluster's shards; undefined if no node provided one. */
   readonly listing?: ShardListing | undefined;
 }
@@ -38,7 +40,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
   const { cluster, observed, image, upload, listing } = input;
   const { metadata, spec, status: before } = cluster;
   const { pods, clusterState } = observed;
-  const backup = backupStatus(cluster, input.backups);
+  const backup = withSchedule(backupStatus(cluster, input.backups), input.nextBackupMs);
   const fenced = pods.filter(({ isFenced }) => isFenced).map(({ name }) => name);
   const seen =
     clusterState === undefined ? unknownStatus(before, fenced) : clusterStatus(clusterState, fenced, listing);

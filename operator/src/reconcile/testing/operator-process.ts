@@ -141,6 +141,8 @@ function connection(
     report: (address, signal) => call(address, signal, () => nodes.report(address)),
     uploads: (address, signal) => call(address, signal, () => nodes.uploads(address)),
     backups: (address, signal) => call(address, signal, () => nodes.backups(address)),
+    queueBackupJob: (address, kind, name, signal) =>
+      call(address, signal, () => nodes.queueBackupJob(address, kind, name)),
     shards: (address, signal) => call(address, signal, () => nodes.shards(address)),
     reshard: (address, request, signal) => call(address, signal, () => nodes.reshard(address, request)),
     cancelResharding: (address, signal) => call(address, signal, () => nodes.cancelResharding(address)),

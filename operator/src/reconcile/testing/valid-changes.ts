@@ -56,6 +56,8 @@ const examples: Readonly<Record<string, readonly unknown[]>> = {
   podTemplate: [{ metadata: { labels: { a: 'b' } } }, { spec: { containers: [{ name: 'node', workingDir: '/tmp' }] } }],
   'scheduling.nodeSelector': [{ 'kubernetes.io/os': 'linux' }],
   'scheduling.affinity': [{ nodeAffinity: {} }],
+  'backup.schedule': ['@daily', '0 3 * * *'],
+  'backup.timeZone': ['Europe/Berlin'],
   'chunks.uploadSchedule': ['@daily', '0 3 * * MON-FRI'],
   'chunks.uploadTimeZone': ['Europe/Berlin'],
   'redirect.countryDatabase': [{ volume: { configMap: { name: 'countries' } }, file: 'countries.mmdb' }],
