@@ -87,7 +87,10 @@ export async function readSecrets(
     tokens: await (secretRef === undefined
       ? secret(adminToken)
       : cachedReads.get(resources.secret, { namespace, name: secretRef.name }, signal)),
-    replacedTokens: (secretRef?.name ?? adminToken) === adminToken ? undefined : await secret(adminToken),
+    replacedTokens:
+      (secretRef?.name ?? adminToken) === adminToken
+        ? undefined
+        : await cachedReads.getObsolete(resources.secret, { namespace, name: adminToken }, signal),
     authority: tls?.mode === 'Managed' ? await secret(tls.authoritySecret) : undefined,
     nodes,
     previousNodes: previous.filter((one) => one !== undefined),

@@ -39,3 +39,12 @@ it('caches the result of a write, and reads again after forget()', async () => {
   expect(await read()).toBeDefined();
   expect(gateway.calls.filter(({ verb }) => verb === 'get')).toHaveLength(1);
 });
+
+it('does not read an obsolete object again once it is gone, until the operator has created it', async () => {
+  const { gateway, cachedReads } = await newRig();
+  const read = async () => cachedReads.getObsolete(resources.secret, key, never);
+  expect([await read(), await read()]).toEqual([undefined, undefined]);
+  expect(gateway.calls).toHaveLength(1);
+  cachedReads.put(resources.secret, await gateway.create(resources.secret, secret, never));
+  expect(await read()).toBeDefined();
+});

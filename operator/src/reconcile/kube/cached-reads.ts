@@ -8,6 +8,8 @@ import { keyOfObject, keyText } from '../../ports/resource-key.ts';
  * cached object is noticed within a minute.
  */
 const freshMs = 45_000;
+/** How long an obsolete object counts as gone. Only a restore of the namespace would bring it back unnoticed. */
+const goneMs = 60 * 60_000;
 const maxObjects = 10_000;
 
 interface Seen {
@@ -17,12 +19,13 @@ interface Seen {
 
 /**
  * Reads objects individually and caches them for 45 seconds. It is used for kinds that the operator may not list or
- * watch, such as Secrets. Missing objects are not cached.
+ * watch, such as Secrets. Missing objects are not cached, unless they are obsolete.
  */
 export class CachedReads {
   readonly #api: KubeApi;
   readonly #clock: Clock;
   readonly #seen = new Map<string, Seen>();
+  readonly #goneAtMs = new Map<string, number>();
 
   constructor(api: KubeApi, clock: Clock) {
     this.#api = api;
@@ -39,9 +42,20 @@ export class CachedReads {
     return object;
   }
 
+  /** Like `get`, for an object that should not exist, and that only the operator creates. */
+  async getObsolete(resource: Resource, key: ObjectKey, signal: AbortSignal): Promise<KubeObject | undefined> {
+    const id = idOf(resource, key);
+    if (this.#clock.monotonicMs() - (this.#goneAtMs.get(id) ?? -Infinity) < goneMs) return undefined;
+    const object = await this.get(resource, key, signal);
+    if (this.#goneAtMs.size >= maxObjects) this.#goneAtMs.clear();
+    if (object === undefined) this.#goneAtMs.set(id, this.#clock.monotonicMs());
+    return object;
+  }
+
   /** Caches the result of a write. */
   put(resource: Resource, object: KubeObject): void {
     const id = idOf(resource, keyOfObject(object));
+    this.#goneAtMs.delete(id);
     // Reinsert the entry to keep the map ordered by age, so that the oldest entry can be evicted.
     this.#seen.delete(id);
     this.#seen.set(id, { object, atMs: this.#clock.monotonicMs() });
