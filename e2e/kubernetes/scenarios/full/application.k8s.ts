@@ -85,7 +85,9 @@ async function rotateAndRevoke(world: World, get: Get): Promise<void> {
   const second = await nextToken(world, first);
   await kubectl(world, 'delete', 'secret/shop');
   const third = await nextToken(world, second);
-  for (const token of [first, second, third]) expect((await get(link, token)).status).toBe(200);
+  // Only the requested rotation has an overlap.
+  await untilStatus(get, second, 401);
+  for (const token of [first, third]) expect((await get(link, token)).status).toBe(200);
 
   await patch(world, 'slc/links', { keyResources: null });
   for (const token of [first, second, third]) await untilStatus(get, token, 401);
