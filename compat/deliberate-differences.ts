@@ -49,6 +49,44 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     interfaces: ['options > node > auth.strictHostCheck > default changed from false to true'],
   },
   {
+    step: 'An import that updates links keeps those that were created, changed or deleted here',
+    interfaces: ['commands > shortlink > import > --keep-edits > default changed from false to true'],
+  },
+  {
+    step: 'An import does not merge the links of several hosts',
+    interfaces: ['http > sent schemas > RowSource > missingDomain > was removed'],
+  },
+  {
+    step: "An unknown word in an import's flag column makes its row invalid",
+    interfaces: ['disabled', 'forwardQuery', 'forwardPath', 'confirmVisit'].map(
+      (name) => `http > sent schemas > RowSource > uncertainFields > [] > no longer has the value "${name}"`,
+    ),
+    results: {
+      'import unknown-word.csv': { exitCode: 2 },
+      'visit offer as curl/8': { status: 302 },
+    },
+  },
+  {
+    step: 'An import creates aliases for rows that lead to other rows',
+    interfaces: ['commands > shortlink > import > --keep-aliases > default changed from false to true'],
+    results: { 'import owners.csv': { links: [{ creatorId: 'team:marketing' }] } },
+  },
+  {
+    step: 'An import that leaves links out fails',
+    results: { 'import visits.json': { first: { exitCode: 2 }, links: [] } },
+  },
+  {
+    step: 'The click total of a Bitly row goes to its custom link',
+    results: {
+      'import bitly.csv': {
+        links: [
+          { code: '3abc', clicks: 0 },
+          { code: 'custom', clicks: 42 },
+        ],
+      },
+    },
+  },
+  {
     step: '`key scan` and `link tags` list everything',
     interfaces: [
       'commands > shortlink > link tags > --limit > default changed from 100 to none',

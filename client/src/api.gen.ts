@@ -135,7 +135,7 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkImport>;
   }, options?: CallOptions) => Promise<ImportResults>;
-  /** Export all links. Each link that exists throughout the export appears once. Deleted and expired links appear as tombstones. With a filter, the export has the results of that search instead. */
+  /** Export all links. Each link that exists throughout the export appears once. Deleted and expired links appear as tombstones. A filter selects among these links, and omits the deleted ones unless status includes them. */
   readonly exportLinks: (input?: {
     /** Words, or their beginnings, in the code, URL, title, tags or notes. */
     readonly q?: string | undefined;
@@ -145,7 +145,7 @@ export interface Methods {
     readonly creatorId?: string | undefined;
     /** Only links of this domain, which may be "default". */
     readonly domain?: string | undefined;
-    /** Only links with this status. May be repeated. By default, all but expired and deleted. */
+    /** Only links with this status. May be repeated. With another filter, the default is all but deleted. */
     readonly status?: ReadonlyArray<LinkStatus> | undefined;
     /** The cursor returned with the previous page. */
     readonly cursor?: string | undefined;
@@ -2442,7 +2442,7 @@ export interface HotKey {
 }
 
 export interface ImportResult {
-  /** created: the link was created. exists: the link already has the destination and restrictions of the row. renamed: the code was in use, and the link was created with another. updated: with onConflict update, the link was changed. restored: with onConflict update, the deleted link was restored with the fields of the row. conflict: visitors of the code get something else. skipped: the link has expired. invalid: a field was rejected. */
+  /** created: the link was created. exists: visitors already get what the row describes, apart from restrictions that were added here. renamed: the code was in use, and the link was created with another. updated: with onConflict update, the link was changed. restored: with onConflict update, the deleted link was restored with the fields of the row. conflict: visitors of the code get something else. skipped: the link has expired, and has no code. invalid: a field was rejected. */
   readonly status: "created" | "exists" | "renamed" | "updated" | "restored" | "conflict" | "skipped" | "invalid";
   readonly code?: string;
   readonly message?: string;
@@ -2831,9 +2831,9 @@ export interface LinkImport {
   readonly links: ReadonlyArray<ImportedLink>;
   /** skip: report the link and continue (default). fail: report the link and ignore all later ones. rename: append a suffix to the code. update: change or restore the link, unless it is blocked or purged. */
   readonly onConflict?: "skip" | "fail" | "rename" | "update";
-  /** Any difference that visitors would notice is a conflict, such as an expiry that the row lacks. */
+  /** A restriction that was added here, such as an expiry that the row lacks, is a conflict too. */
   readonly strict?: boolean;
-  /** An update leaves a link alone if it was created, changed or deleted here since the row's updatedAt or its last import, except for its imported click total. */
+  /** Unless this is false, an update leaves a link alone if it was created, changed or deleted here since the row's updatedAt or its last import, except for its imported click total. */
   readonly keepEdits?: boolean;
   /** A row that would get a generated or renamed code uses an existing link, as in createLink. */
   readonly reuse?: boolean;
@@ -3486,12 +3486,10 @@ export interface RowSource {
   readonly emptyFields?: ReadonlyArray<"title" | "tags" | "notes" | "validFrom" | "expiredUrl" | "urlTemplate" | "maxVisits" | "forwardQuery" | "forwardPath" | "confirmVisit" | "rules" | "redirectStatus" | "expiresAt" | "disabled">;
   /** An update ignores clicks and usedVisits. Set it for rows that were exported from this cluster. */
   readonly keepsCounts?: boolean;
-  /** The row is from exportLinks, so with keepEdits, it never changes a link with another createdAt. */
+  /** The row is from exportLinks, so it changes a link with another createdAt only if keepEdits is false. */
   readonly isExport?: boolean;
-  /** Fields that may have been misread. An update keeps these flags. With an uncertain code, it never changes a link with another createdAt. With isExport, the default is code. */
-  readonly uncertainFields?: ReadonlyArray<"code" | "disabled" | "forwardQuery" | "forwardPath" | "confirmVisit">;
-  /** The domain of the row, if it is not configured. An update then changes only an imported link with the same createdAt, and none if the domain was removed. */
-  readonly missingDomain?: string;
+  /** Fields that may have been misread. With an uncertain code, an update never changes a link with another createdAt. With isExport, the default is code. */
+  readonly uncertainFields?: ReadonlyArray<"code">;
 }
 
 export interface RuleShare {

@@ -7,7 +7,7 @@ export const errorReasons = {
   salvaged: 'The cluster was salvaged, and will never accept writes again.',
   unknownField: 'The node does not know the field or parameter, which may require a newer release.',
   missingGrant: 'The token lacks a grant that the request needs.',
-  indexTruncated: 'An export could lack links because of `search.maxLinks`. The response has `retryable: false`.',
+  indexTruncated: 'An export could lack links because of `search.maxLinks`.',
   editedHere: 'The link of an imported row was created, changed or deleted here, and the row does not reflect that.',
   ownHost: 'The destination points to this service.',
 } as const;

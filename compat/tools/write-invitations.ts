@@ -84,7 +84,7 @@ export async function writeImportUpdates(node: TestNode): Promise<Query[]> {
     codes.map((code) => ({ code, url: `${url}${path}`, creatorId: 'importer', clicks }));
   await post(node, 'links:import', { links: rows('first', 1) });
   await send(node, { ...getLink('y1-revived'), method: 'DELETE' });
-  await post(node, 'links:import', { links: rows('second', 5), onConflict: 'update' });
+  await post(node, 'links:import', { links: rows('second', 5), onConflict: 'update', keepEdits: false });
   await createLink(node, 's1-query', { redirectStatus: 301, forwardQuery: true });
   return [
     ...codes.flatMap((code) => [getLink(code), { visit: code }, get(`links:history?code=${code}`)]),

@@ -97,7 +97,7 @@ test('an import warns about query parameters once, and offers to update the link
   await expect.poll(async () => site.visit('a')).toBe(`${url}?v=2`);
 });
 
-test('an import asks before an unknown word disables a link', async () => {
+test('an import rejects an unknown word instead of disabling a link', async () => {
   const page = await open('/transfer');
   const upload = async (word: string): Promise<void> => {
     const buffer = Buffer.from(`code,url,disabled\nflagged,${url},${word}\n`);
@@ -107,12 +107,6 @@ test('an import asks before an unknown word disables a link', async () => {
   await press(page, 'Import 1 link');
   await expectText(page, 'Imported 1 link');
   await upload('phishing');
-  await press(page, 'Preview an update');
-  await expectText(page, 'disables existing links (1): flagged');
-  await press(page, 'Import 1 link');
-  await expectText(page, 'Disable 1 existing link?');
-  expect(await site.visit('flagged')).toBe(url);
-  await page.screenshot({ path: '.reports/console/import-disables.png' });
-  await press(page, 'Import and disable');
-  await expect.poll(async () => site.visit('flagged')).not.toBe(url);
+  await expectText(page, 'is neither true nor false');
+  await expectText(page, '0 links ready to import');
 });

@@ -117,6 +117,7 @@ test('a team corrects a trial import, catches up, and finds its links and clicks
   }
   await upload(admin, exportOf(size + 2, url, 4) + brand);
   await chooseUpdate(admin);
+  await press(admin, 'Use the totals of the file');
   await expectText(admin, `New: 2 links. To update: 3 links. Already present: ${counted(size - 4)}.`);
   await runImport(admin, 5);
   await expect.poll(async () => (await site.api.getClicks({ code: codeOf(50) })).total, polling).toBe(5 + 10);

@@ -17,7 +17,7 @@ export async function writeImportedLinks(api: Api.Methods): Promise<void> {
 /** No response includes the mark, but it decides which links an import may update. */
 export async function expectImportedLinks(api: Api.Methods): Promise<void> {
   const links = rows.map((row) => ({ ...row, url: `${url}/new` }));
-  const { results } = await api.importLinks({ body: { links, onConflict: 'update', keepEdits: true, dryRun: true } });
+  const { results } = await api.importLinks({ body: { links, onConflict: 'update', dryRun: true } });
   assert.deepEqual(
     results.map(({ status }) => status),
     ['updated', 'conflict'],

@@ -150,9 +150,11 @@ export async function* exportLinks(
 ): AsyncGenerator<ExportPage> {
   const writer = writers[format];
   let { header } = writer;
+  const isReserved = ({ removalReason }: ExportedLink): boolean =>
+    format === 'csv' && !omitExpired && removalReason === 'expired';
   for await (const { links: page, shortUrlBase = fallbackBase, primaryHosts = {} } of exportPages(api, filter)) {
     const rows = omitExpired ? page : page.map(withLastVersion);
-    const links = format === 'ndjson' ? page : rows.filter((link) => !isDead(link));
+    const links = format === 'ndjson' ? page : rows.filter((link) => !isDead(link) || isReserved(link));
     const hosts = new Map(Object.entries(primaryHosts));
     const lines = links.map((link) => {
       const { domain } = splitCode(link.code);

@@ -14,8 +14,8 @@ bit.ly/3abc,https://go.example.com/tea,3/4/2024,Tea,"${url}",,12,Active
 bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
     const link = { url, title: 'Tea', createdAt: '2024-03-04T00:00:00.000Z' };
     expect(await read(csv)).toEqual([
-      { ...link, code: '3abc', clicks: 12 },
-      { ...link, code: 'tea' },
+      { ...link, code: '3abc', clicks: 0 },
+      { ...link, code: 'tea', clicks: 12 },
       '3 skipped: the link is deleted',
     ]);
   });

@@ -33,7 +33,7 @@ import type {
 } from './model/source.ts';
 import { encodingOf, readLines, readText, readWholeText, tooLong } from './model/text.ts';
 import type { Line } from './model/text.ts';
-import { productOf } from './products/products.ts';
+import { isFromProduct, productOf } from './products/products.ts';
 import type { LinkRow, RowContext } from './rows/link-rows.ts';
 import { linksWithFallback } from './rows/path-fallback.ts';
 import { ghostRow, withSubpaths } from './rules/path-matching.ts';
@@ -62,6 +62,8 @@ interface Parsed {
 export interface OpenImport extends Pick<Parsed, 'format' | 'layout' | 'table' | 'sheets'> {
   /** What the user should know about how the file was read. The list grows while the links are read. */
   readonly notices: () => readonly string[];
+  /** Whether the file says that it lacks links, as one page of an API does. This is known once all links are read. */
+  readonly isIncomplete: () => boolean;
   /** `onRead` receives the number of bytes read so far. @throws ImportError */
   readonly links: (onRead?: (bytes: number) => void) => AsyncGenerator<readonly LinkRow[]>;
 }
@@ -111,7 +113,7 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
       isOwnExport: layout?.isOwnExport,
       productStatus: product.status,
       onStatusLost: (status: number): void => void lostStatuses.add(status),
-      notices,
+      isFromProduct: format === 'sql' || isFromProduct(layout?.headings ?? [], options),
     };
     const checkWildcards = tableWildcards();
     let count = 0;
@@ -130,7 +132,15 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
       notices.add(`the file may be incomplete: it has ${count} links, which is one page of the API; ${pagesAdvice}`);
   }
   const allNotices = (): readonly string[] => [...statusNotices(lostStatuses), ...notices.list()];
-  return { format, ...(layout && { layout }), table, sheets, notices: allNotices, links };
+  return {
+    format,
+    ...(layout && { layout }),
+    table,
+    sheets,
+    notices: allNotices,
+    isIncomplete: () => notices.isIncomplete,
+    links,
+  };
 }
 
 /** People write local times in spreadsheets, whereas databases and APIs store UTC. @throws ImportError */
@@ -230,7 +240,7 @@ async function parseDocument(
 
 function parseLists(format: FileFormat, document: Document, context: Context): Parsed {
   const { options, notices } = context;
-  const lists = listsOf(document, notices, options.sheet, options.asksForList);
+  const lists = listsOf(document, notices, options.sheet);
   const filled = lists.filter(({ entries }) => entries.length > 0);
   if (filled.every(({ name, entries }) => /^(?:redirects|routes)$/.test(name) && isVercelList(entries)))
     return inBatches(
@@ -316,9 +326,20 @@ async function parseWorkbook({ file, options, notices }: Context): Promise<Parse
   const { name: chosen, table, layout } = best;
   if (names.length > 1 && !wanted)
     notices.add(`only worksheet ${all.indexOf(best) + 1}, ${excerpt(chosen)}, was read; pass --sheet to read another`);
+  const countOf = (sheet: typeof best): number =>
+    sheet.table.filter(({ line }) => line >= sheet.layout.firstLine).length;
   for (const other of wanted ? [] : all.filter((one) => one !== best && one.layout.mapping.url !== undefined)) {
-    const count = other.table.filter(({ line }) => line >= other.layout.firstLine).length;
-    notices.add(`the worksheet ${excerpt(other.name)} has links too (${count}), and was not read`);
+    const name = excerpt(other.name);
+    if (countOf(other) > countOf(best)) {
+      const message = `the worksheet ${name} has more links (${countOf(other)}) than ${excerpt(chosen)} (${countOf(best)}), but would not be read`;
+      return {
+        format: 'xlsx',
+        error: new UnreadListError(message, names),
+        sheets: { names, chosen: '' },
+        rows: () => [],
+      };
+    }
+    notices.add(`the worksheet ${name} has links too (${countOf(other)}), and was not read`);
   }
   noteSkippedLines(layout, notices);
   function* rows(): Generator<readonly SourceRow[]> {

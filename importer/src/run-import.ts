@@ -12,7 +12,8 @@ import { sendAll } from './rows/batches.ts';
 import { DomainChoice } from './rows/link-domains.ts';
 import type { LinkRow } from './rows/link-rows.ts';
 import { sendWithFallback } from './rows/path-fallback.ts';
-import { behaviorOf, restrictionsOf, RowSources } from './rows/row-sources.ts';
+import { behaviorOf, RowSources } from './rows/row-sources.ts';
+import { UnknownHosts } from './rows/unknown-hosts.ts';
 
 export type RowStatus = ImportResult['status'];
 
@@ -31,21 +32,23 @@ export interface RowReport {
 export interface ImportOptions {
   readonly onConflict: 'skip' | 'fail' | 'rename' | 'update';
   readonly dryRun: boolean;
-  /** Any difference that visitors would notice is a conflict. */
+  /** A restriction that was added here is a conflict too. */
   readonly strict?: boolean | undefined;
-  /** An update leaves alone the links that were created, changed or deleted here. */
+  /** Unless this is false, an update leaves alone the links that were created, changed or deleted here. */
   readonly keepEdits?: boolean | undefined;
-  /** A row that leads to another link of the file becomes its alias, instead of a copy. */
+  /** Unless this is false, a row that leads to another link of the file becomes its alias, instead of a copy. */
   readonly keepAliases?: boolean | undefined;
   /** Rows without a code use an existing link with the same destination and options. */
   readonly reuse?: boolean | undefined;
-  /** Takes the links whose host is not a configured domain, instead of the default domain. */
+  /** Takes all links whose host is missing or not configured. */
   readonly domain?: string | undefined;
   /** The creator ID for rows that name none, instead of the caller's. */
   readonly owner?: string | undefined;
   /** The host names that a dry run treats as configured domains. */
   readonly plannedDomains?: readonly string[] | undefined;
   readonly readOptions?: ReadOptions | undefined;
+  /** Reads the rows from the start, to compare their hosts. Without it, only `domain` takes an unknown host. */
+  readonly reread?: (() => AsyncIterable<readonly LinkRow[]>) | undefined;
   /** The host of the default domain, in case the node does not know it. */
   readonly defaultHost?: string | undefined;
   /** Called after each batch with its rows that need attention. */
@@ -64,14 +67,18 @@ export interface ImportSummary {
   readonly counts: Record<RowStatus, number>;
   /** The number of links for each host of the source that is not a configured domain. */
   readonly hosts: Map<string, number>;
+  /** The hosts whose rows are invalid, because they are not configured. */
+  readonly rejectedHosts: ReadonlySet<string>;
   /** The number of links in which an update changes each field. */
   readonly changes: Map<string, number>;
   /** The links that the reports mark as `editedHere`, if any. */
   editedHere?: SomeCodes;
   /** The links that the reports name as `leftBehind`, if any. */
   leftBehind?: SomeCodes;
-  /** The existing links that an update disables because of a word that is neither true nor false, if any. */
-  disabledByGuess?: SomeCodes;
+  /** The number of rows of which an update took only the click total, because their links were edited here. */
+  partlyApplied: number;
+  /** Set if an update ignored the click total of a row for an existing link, because its source is unknown. */
+  hasIgnoredTotals?: true;
   /** The number of conflicts in which the existing link differs from its row, if any. */
   differing?: number;
   /** The number of created links whose rows name no owner. */
@@ -94,7 +101,6 @@ export const noCounts: Readonly<ImportSummary['counts']> = {
 /** A link that a dry run would have written. */
 interface PlannedLink extends Target {
   readonly behavior: string;
-  readonly restrictions: readonly string[];
 }
 
 const hostsMax = 100;
@@ -108,24 +114,21 @@ export async function runImport(
   rows: AsyncIterable<readonly LinkRow[]>,
   options: ImportOptions,
 ): Promise<ImportSummary> {
-  const { onConflict, dryRun, reuse, domain, onBatch, onLink, signal } = options;
+  const { onConflict, dryRun, reuse, onBatch, onLink, signal } = options;
+  const domains = await domainsOf(api, options);
+  const unknownHosts = new UnknownHosts(domains, (row) => inDomain(row, domains), options);
   const summary: ImportSummary = {
     counts: { ...noCounts },
     hosts: new Map(),
+    rejectedHosts: unknownHosts.rejected,
+    partlyApplied: 0,
     changes: new Map(),
     unowned: 0,
     isStopped: false,
   };
   const planned = new Map<string, PlannedLink>();
-  const domains = await domainsOf(api, options);
   const aliases = new Aliases(domains, options.keepAliases);
-  const sources = new RowSources({
-    ...options.readOptions,
-    onConflict,
-    reuse,
-    domain,
-    retiredHosts: domains.retiredHosts,
-  });
+  const sources = new RowSources({ ...options.readOptions, onConflict, reuse });
   const settings = settingsOf(options);
   const send = async (batch: readonly LinkRow[], mayHold: boolean): Promise<void> => {
     const sent = await sendWithFallback(
@@ -144,7 +147,7 @@ export async function runImport(
       if (row.link !== undefined) aliases.record(row.link, result);
       if (row.link !== undefined && result.code !== undefined && isImported(result.status))
         onLink?.(result.code, row.link);
-      tally(summary, row, result);
+      tally(summary, row, result, options);
       summary.isStopped = result.status === 'conflict' && onConflict === 'fail';
       reports.push(...reportOf(row, result, summary));
     }
@@ -152,7 +155,7 @@ export async function runImport(
   };
   await sendAll(rows, summary, async (batch) =>
     send(
-      batch.map((row) => inDomain(row, domains)).filter((row) => !aliases.hold(row)),
+      (await unknownHosts.place(batch)).filter((row) => !aliases.hold(row)),
       true,
     ),
   );
@@ -162,12 +165,12 @@ export async function runImport(
 }
 
 function settingsOf(options: ImportOptions): Omit<LinkImport, 'links'> {
-  const { onConflict, dryRun, strict = false, keepEdits = false, reuse = false, owner, plannedDomains = [] } = options;
+  const { onConflict, dryRun, strict, keepEdits, reuse = false, owner, plannedDomains = [] } = options;
   return {
     onConflict,
     dryRun,
-    strict,
-    keepEdits,
+    ...(strict !== undefined && { strict }),
+    ...(keepEdits !== undefined && { keepEdits }),
     reuse,
     plannedDomains,
     ...(owner !== undefined && { defaultCreatorId: owner }),
@@ -252,7 +255,7 @@ function withHostOfCode(row: Extract<LinkRow, { link: ImportedLink }>, domains: 
   return { ...row, mayStartWithHost: false, warnings: [...row.warnings, warning] };
 }
 
-function tally(summary: ImportSummary, row: LinkRow, result: ImportResult): void {
+function tally(summary: ImportSummary, row: LinkRow, result: ImportResult, { keepEdits }: ImportOptions): void {
   const { status, code, reason, leftBehind, differences = [] } = result;
   const { counts, changes } = summary;
   counts[status]++;
@@ -260,15 +263,12 @@ function tally(summary: ImportSummary, row: LinkRow, result: ImportResult): void
   if (reason === 'editedHere' && code !== undefined) summary.editedHere = withCode(summary.editedHere, code);
   if (leftBehind !== undefined) summary.leftBehind = withCode(summary.leftBehind, leftBehind);
   if ((status === 'created' || status === 'renamed') && row.link?.creatorId === undefined) summary.unowned++;
+  if (status === 'updated' && reason === 'editedHere' && keepEdits !== false) summary.partlyApplied++;
+  const { source } = row.link ?? {};
+  if ((status === 'exists' || status === 'updated') && source?.keepsCounts === true && source.isExport !== true)
+    summary.hasIgnoredTotals = true;
   if (status !== 'updated' && status !== 'restored') return;
   for (const field of differences) changes.set(field, (changes.get(field) ?? 0) + 1);
-  if (
-    row.link !== undefined &&
-    row.guesses?.mayDisable === true &&
-    differences.includes('disabled') &&
-    code !== undefined
-  )
-    summary.disabledByGuess = withCode(summary.disabledByGuess, code);
 }
 
 function withCode(codes: SomeCodes | undefined, code: string): SomeCodes {
@@ -282,19 +282,17 @@ function listed({ count, first }: SomeCodes): string {
 
 /** Summarizes an update, because one changed restriction is easily overlooked among thousands of rows. */
 export function changeNotices(
-  { changes, editedHere, leftBehind, disabledByGuess }: ImportSummary,
-  keepEdits = false,
+  { changes, editedHere, leftBehind }: ImportSummary,
+  keepEdits?: boolean,
 ): readonly string[] {
   const fields = Array.from(changes, ([field, count]) => `${field} (${count})`);
   const edits = editedHere && `links that were created, changed or deleted here ${listed(editedHere)}`;
   return [
     edits &&
-      (keepEdits
-        ? `the import keeps the ${edits}; omit --keep-edits to overwrite them`
-        : `the import overwrites ${edits}; pass --keep-edits to keep them`),
+      (keepEdits === false
+        ? `the import overwrites ${edits}`
+        : `the import keeps the ${edits}; pass --overwrite-edits to overwrite them`),
     fields.length === 0 ? undefined : `the file changes these fields of existing links: ${fields.join(', ')}`,
-    disabledByGuess &&
-      `a word that is neither true nor false disables existing links ${listed(disabledByGuess)}; write "false" to keep them enabled`,
     leftBehind &&
       `an earlier import left links with the same codes on the default domain ${listed(leftBehind)}; delete them if they were a trial`,
   ].filter((notice) => notice !== undefined);
@@ -310,18 +308,14 @@ function asIfWritten(
   planned: Map<string, PlannedLink>,
   link: ImportedLink,
   result: ImportResult,
-  { onConflict, strict = false }: ImportOptions,
+  { onConflict }: ImportOptions,
 ): ImportResult {
   if (!['created', 'updated', 'restored'].includes(result.status) || result.code === undefined) return result;
   const behavior = behaviorOf(link);
-  const restrictions = restrictionsOf(link);
   const earlier = planned.get(result.code);
-  if (earlier === undefined && planned.size < dryRunCodesMax)
-    planned.set(result.code, { ...targetOf(link), behavior, restrictions });
+  if (earlier === undefined && planned.size < dryRunCodesMax) planned.set(result.code, { ...targetOf(link), behavior });
   if (earlier === undefined) return result;
-  const isCovered = earlier.url === link.url && restrictions.every((name) => earlier.restrictions.includes(name));
-  if (earlier.behavior === behavior || (isCovered && !strict && onConflict !== 'update'))
-    return { ...result, status: 'exists' };
+  if (earlier.behavior === behavior) return { ...result, status: 'exists' };
   return {
     ...result,
     status: onConflict === 'rename' && earlier.url !== link.url ? 'renamed' : 'conflict',

@@ -2,7 +2,7 @@
 // Operations that import and export links in bulk. Clients parse and write the files.
 import { domainLimits } from '@shortlink/common/domains.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { booleanOptionNames, publicAttributeNames, settableOptionNames } from '@shortlink/common/link-attributes.ts';
+import { publicAttributeNames, settableOptionNames } from '@shortlink/common/link-attributes.ts';
 import { z } from 'zod';
 import { attributeFields } from '../link-attributes.ts';
 import { optionTransferFields } from '../link-options.ts';
@@ -72,18 +72,11 @@ const rowSource = z
     isExport: z
       .boolean()
       .optional()
-      .describe('The row is from exportLinks, so with keepEdits, it never changes a link with another createdAt.'),
-    uncertainFields: boundedArray(z.enum(['code', 'disabled', ...booleanOptionNames]), 32)
+      .describe('The row is from exportLinks, so it changes a link with another createdAt only if keepEdits is false.'),
+    uncertainFields: boundedArray(z.enum(['code']), 32)
       .optional()
       .describe(
-        'Fields that may have been misread. An update keeps these flags. With an uncertain code, it never changes a link with another createdAt. With isExport, the default is code.',
-      ),
-    missingDomain: z
-      .string()
-      .max(300)
-      .optional()
-      .describe(
-        'The domain of the row, if it is not configured. An update then changes only an imported link with the same createdAt, and none if the domain was removed.',
+        'Fields that may have been misread. With an uncertain code, an update never changes a link with another createdAt. With isExport, the default is code.',
       ),
   })
   .meta({ id: 'RowSource' });
@@ -111,12 +104,12 @@ const importResult = z
   .object({
     status: describedEnum({
       created: 'the link was created',
-      exists: 'the link already has the destination and restrictions of the row',
+      exists: 'visitors already get what the row describes, apart from restrictions that were added here',
       renamed: 'the code was in use, and the link was created with another',
       updated: 'with onConflict update, the link was changed',
       restored: 'with onConflict update, the deleted link was restored with the fields of the row',
       conflict: 'visitors of the code get something else',
-      skipped: 'the link has expired',
+      skipped: 'the link has expired, and has no code',
       invalid: 'a field was rejected',
     }),
     code: linkCode.optional(),
@@ -183,12 +176,12 @@ export const importExportOperations = {
         strict: z
           .boolean()
           .optional()
-          .describe('Any difference that visitors would notice is a conflict, such as an expiry that the row lacks.'),
+          .describe('A restriction that was added here, such as an expiry that the row lacks, is a conflict too.'),
         keepEdits: z
           .boolean()
           .optional()
           .describe(
-            "An update leaves a link alone if it was created, changed or deleted here since the row's updatedAt or its last import, except for its imported click total.",
+            "Unless this is false, an update leaves a link alone if it was created, changed or deleted here since the row's updatedAt or its last import, except for its imported click total.",
           ),
         reuse: z
           .boolean()
@@ -223,8 +216,14 @@ export const importExportOperations = {
     tag: 'links',
     summary: 'Export all links',
     description:
-      'Each link that exists throughout the export appears once. Deleted and expired links appear as tombstones. With a filter, the export has the results of that search instead.',
-    parameters: { ...linkFilters, cursor },
+      'Each link that exists throughout the export appears once. Deleted and expired links appear as tombstones. A filter selects among these links, and omits the deleted ones unless status includes them.',
+    parameters: {
+      ...linkFilters,
+      status: linkFilters.status.describe(
+        'Only links with this status. May be repeated. With another filter, the default is all but deleted.',
+      ),
+      cursor,
+    },
     response: {
       status: 200,
       description:

@@ -16,6 +16,8 @@ export const riskyHistories: readonly string[] = [
   'invite; banPerson by=address via=cli; deleteUser; singleSignOn',
   'addressKey; importForPerson; revokeKey; singleSignOn',
   'addDomain via=cli',
+  'createLink; exportFile; deleteLink; importFile byDefault=yes; exportFile; editLink; importFile keepEdits=yes byDefault=yes',
+  'addDomain; createLink domain=a.example; exportFile; createLink; removeDomain; releaseHost host=a.example; importFile',
 ];
 
 /** Every step of these histories must be accepted. */
@@ -67,7 +69,6 @@ export const regressions: readonly string[] = [
   'createLink path=007; addAlias path=7; exportFile; saveInSpreadsheet; renameDomain; importFile keepEdits=yes',
   'createLink; addDomain; createLink domain=a.example; changePublicUrl underPath=yes; exportFile; importFile; removeDomain',
   'createLink path=007; createLink path=7; exportFile; saveInSpreadsheet; importFile',
-  'addDomain; createLink domain=a.example; exportFile; createLink; removeDomain; releaseHost host=a.example; importFile',
   'invite; singleSignOn verified=false; addressKey; shareReport as=ann-held-key; merge; revokeKey key=ann-held-key',
   'singleSignOn verified=unknown; addressKey; disable who=ann; deleteUser who=ann; passAddressOn; invite who=newann',
 ];

@@ -28,7 +28,7 @@ function sourceOf(file: File): ImportFile {
 }
 
 export async function openFile(file: File, settings: ReadOptions): Promise<OpenImport> {
-  return openImport(sourceOf(file), { ...settings, asksForList: true, ...parsers });
+  return openImport(sourceOf(file), { ...settings, ...parsers });
 }
 
 const stemOf = ({ name }: File): string => name.replace(/\.\w+$/, '');

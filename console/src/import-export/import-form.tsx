@@ -4,10 +4,8 @@ import { ImportError } from '@shortlink/importer/model/source.ts';
 import { EncodingError } from '@shortlink/importer/model/text.ts';
 import type { RowReport } from '@shortlink/importer/run-import.ts';
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
 import { capitalize, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
-import { Dialog } from '../ui/dialog.tsx';
 import { Table } from '../ui/layout.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { forConsole, noticeForConsole } from './console-wording.ts';
@@ -65,7 +63,9 @@ export function ImportForm({ session }: Props): VNode {
           </ul>
         </Notice>
       )}
-      {run.isDryRun && run.hosts.length > 0 && <DomainOffer hosts={run.hosts} />}
+      {run.isDryRun && run.hosts.length > 0 && (
+        <DomainOffer hosts={run.hosts} canMerge={run.hasRejectedHosts === true} />
+      )}
       <ErrorNotice error={run.error} />
       {answers.length > 0 && <ImportAnswers answers={answers} session={session} />}
       {sample && <EncodingChoice sample={sample} session={session} />}
@@ -73,6 +73,7 @@ export function ImportForm({ session }: Props): VNode {
         <p class="muted">{hints[setting] ?? `Set the ${setting} under More settings.`}</p>
       )}
       <UpdateOffer session={session} />
+      <TotalsOffer session={session} />
       <div class="import-outcome">
         <div class="grow" role="status" aria-busy={run.state === 'running'}>
           <Outcome session={session} />
@@ -97,6 +98,18 @@ function UpdateOffer({ session }: Props): VNode | null {
   return (
     <Notice tone="warn" action={<Button onClick={preview}>Preview an update</Button>}>
       The file differs from {plural(count, 'existing link')}.
+    </Notice>
+  );
+}
+
+function TotalsOffer({ session: { run, opened, settings } }: Props): VNode | null {
+  const index = opened?.layout?.mapping.clicks;
+  if (!run.isDryRun || run.hasIgnoredTotals !== true || index === undefined) return null;
+  const choose = (): void =>
+    changeImport({ settings: { ...settings, columns: { ...settings.columns, clicks: String(index + 1) } } });
+  return (
+    <Notice tone="warn" action={<Button onClick={choose}>Use the totals of the file</Button>}>
+      Existing links keep their click totals, because the file may include the clicks that were counted here.
     </Notice>
   );
 }
@@ -198,27 +211,11 @@ function Actions({ session }: Props): VNode | null {
 }
 
 function ImportButton({ session: { run } }: Props): VNode {
-  const { counts, disabledByGuess = 0 } = run;
-  const [isAsking, setAsking] = useState(false);
-  const start = (): void => (disabledByGuess > 0 ? setAsking(true) : startImport());
+  const count = written(run.counts);
   return (
-    <>
-      <Button variant="primary" icon="upload" disabled={written(counts) === 0} onClick={start}>
-        Import {plural(written(counts), 'link')}
-      </Button>
-      {isAsking && (
-        <Dialog
-          title={`Disable ${plural(disabledByGuess, 'existing link')}?`}
-          action={{ label: 'Import and disable', isDangerous: true, run: async () => startImport() }}
-          onClose={() => setAsking(false)}
-        >
-          <p>
-            A column that disables links has a word that is neither true nor false, which counts as true. To keep such a
-            link enabled, write "false" in its row. The report lists the rows.
-          </p>
-        </Dialog>
-      )}
-    </>
+    <Button variant="primary" icon="upload" disabled={count === 0} onClick={startImport}>
+      Import {plural(count, 'link')}
+    </Button>
   );
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The choices that decide where the links of a file go: their owner, their domains, and the links that already exist.
+import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { DomainDialog } from '../domains/domain-dialog.tsx';
@@ -70,7 +71,13 @@ function OwnerChoice({ session: { owner, onConflict, opened } }: Props): VNode {
 }
 
 /** Offers to add the hosts of the file that are not configured. */
-export function DomainOffer({ hosts }: { readonly hosts: readonly string[] }): VNode {
+export function DomainOffer({
+  hosts,
+  canMerge,
+}: {
+  readonly hosts: readonly string[];
+  readonly canMerge: boolean;
+}): VNode {
   const isAdmin = useStore(signedIn).user?.role === 'admin';
   const [chosen, setChosen] = useState<string>();
   return (
@@ -86,6 +93,11 @@ export function DomainOffer({ hosts }: { readonly hosts: readonly string[] }): V
               Add {host}
             </Button>
           ))}
+        </div>
+      )}
+      {canMerge && (
+        <div class="actions">
+          <Button onClick={() => changeImport({ domain: defaultDomain })}>Merge into the default domain</Button>
         </div>
       )}
       {chosen !== undefined && (

@@ -2,7 +2,6 @@
 // The state of the import. It is kept outside the screen, so that an import continues, and its report remains, while
 // the user is elsewhere. Each change of the file or its settings starts a dry run.
 import type { Api } from '@shortlink/client';
-import { defaultDomain } from '@shortlink/client/codes.ts';
 import { ImportOwners } from '@shortlink/importer/import-owners.ts';
 import type { ReadOptions } from '@shortlink/importer/model/source.ts';
 import type { OpenImport } from '@shortlink/importer/open-import.ts';
@@ -29,7 +28,8 @@ export interface ImportChoices {
   /** Whether an update also changes the links that were created, changed or deleted here. */
   readonly overwritesEdits?: boolean;
   readonly reuse?: boolean;
-  readonly domain: string;
+  /** Takes all links whose host is missing or not configured. */
+  readonly domain?: string;
   /** The creator ID for rows that name none, instead of the user's. */
   readonly owner?: string | undefined;
 }
@@ -43,14 +43,16 @@ export interface ImportRun {
   readonly counts: Counts;
   /** The conflicts in which the existing link differs from its row. */
   readonly differing?: number | undefined;
-  /** The existing links that a word which is neither true nor false disables. */
-  readonly disabledByGuess?: number | undefined;
+  /** Whether an update ignores the click totals of the file, because its source is unknown. */
+  readonly hasIgnoredTotals?: boolean | undefined;
   /** From 0 to 1. */
   readonly progress: number;
   readonly reports: readonly RowReport[];
   readonly notices: readonly string[];
   /** The hosts of the file that are not configured. */
   readonly hosts: readonly string[];
+  /** Whether the rows of such a host are invalid. */
+  readonly hasRejectedHosts?: boolean;
   /** The first `keptMax` imported links, including those that were already present. */
   readonly links: readonly ShortLink[];
   readonly error?: unknown;
@@ -101,7 +103,7 @@ export function urgencyOf(report: RowReport): number {
 
 export function chooseFile(file: File): void {
   if (isImporting(importSession.value?.run)) return;
-  void start({ file, settings: {}, onConflict: 'skip', domain: defaultDomain }, true);
+  void start({ file, settings: {}, onConflict: 'skip' }, true);
 }
 
 export function changeImport(changes: Partial<ImportChoices>): void {
@@ -153,7 +155,7 @@ type Update = (run: Partial<ImportRun>, more?: Partial<ImportSession>) => void;
 async function importFile(session: ImportSession, update: Update, signal: AbortSignal): Promise<void> {
   const { file, settings, onConflict, reuse, domain, owner, rows } = session;
   const dryRun = session.run.isDryRun;
-  const keepEdits = onConflict === 'update' && session.overwritesEdits !== true;
+  const keepEdits = onConflict === 'update' ? session.overwritesEdits !== true : undefined;
   const opened = await openFile(file, settings);
   update({ notices: opened.notices() }, { opened, ...(dryRun && { preview: undefined }) });
   // The import keeps the owners that the dry run has shown, even if a person has changed their name since.
@@ -182,11 +184,12 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     update({
       counts: { ...summary.counts },
       differing: summary.differing,
-      disabledByGuess: summary.disabledByGuess?.count,
+      hasIgnoredTotals: summary.hasIgnoredTotals,
       progress,
       reports,
       notices: noticesOf(summary),
-      hosts: [...summary.hosts.keys()],
+      hosts: [...summary.hosts.keys(), ...summary.rejectedHosts],
+      hasRejectedHosts: summary.rejectedHosts.size > 0,
       links: imported,
     });
   };
@@ -194,11 +197,10 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   const summary = await runImport(api, links, {
     onConflict,
     keepEdits,
-    keepAliases: true,
-    strict: true,
     dryRun,
     reuse,
-    domain: domain === defaultDomain ? undefined : domain,
+    domain,
+    reread: opened.links,
     owner,
     readOptions: settings,
     defaultHost: shownHost(),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The controls that decide how a file is read.
+import { defaultDomain } from '@shortlink/client/codes.ts';
 import { utmFields } from '@shortlink/importer/fields/campaigns.ts';
 import type { Field } from '@shortlink/importer/model/headings.ts';
 import { indexOfColumn } from '@shortlink/importer/model/questions.ts';
@@ -89,7 +90,7 @@ export function SheetSelect({ session: { opened, settings } }: { readonly sessio
 }
 
 export function ImportSettings({ session }: { readonly session: ImportSession }): VNode {
-  const { opened, settings, reuse = false, domain } = session;
+  const { opened, settings, reuse = false, domain = defaultDomain } = session;
   const domains = useDomains();
   const shown = previewFields(session);
   const others = (Object.keys(fieldLabels) as Field[]).filter((field) => !shown.includes(field));

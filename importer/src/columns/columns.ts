@@ -11,7 +11,7 @@ import {
   utmParameters,
 } from '../fields/campaigns.ts';
 import { originalsHeading } from '../fields/converted-text.ts';
-import { disablingColumns, isUnknownFlag } from '../fields/flags.ts';
+import { isUnknownFlag } from '../fields/flags.ts';
 import { stricterStatus } from '../fields/link-state.ts';
 import { isPasswordFlag, restrictions, suspicionOf } from '../fields/restrictions.ts';
 import type { Suspicion } from '../fields/restrictions.ts';
@@ -21,7 +21,7 @@ import { fields, headingsOf, isHeadingOf, nameFields, normalizeHeading } from '.
 import type { Field } from '../model/headings.ts';
 import { adviceOf, ignoring, indexOfColumn, labelOf, readAs } from '../model/questions.ts';
 import { excerpt } from '../model/source.ts';
-import type { Fields, Guesses, Notices, ReadOptions, SourceRow } from '../model/source.ts';
+import type { Fields, Notices, ReadOptions, SourceRow } from '../model/source.ts';
 import { isProductExport } from '../products/products.ts';
 
 /** The column index of each field. */
@@ -149,7 +149,7 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
   const { headings, unused, isOwnExport } = columns;
   const { values, conflict } = fieldsOf(cells, columns, notices);
   const hasName = nameFields.some((field) => values[field] !== undefined);
-  let problem = formulaProblem(cells, columns) ?? conflict;
+  let problem = formulaProblem(cells, columns) ?? flagProblem(cells, columns) ?? conflict;
   if (columns.isCampaign) noteMissingUtm(values, columns, notices);
   for (const { index, mayRestrict, mayBeCode } of unused) {
     const cell = cells[index] ?? '';
@@ -168,7 +168,6 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
     line,
     fields: values,
     raw: { cells, mapping: columns.mapping },
-    guesses: guessedFlags(cells, columns),
     isExact: isOwnExport,
     impliedUtm: columns.implied,
     hasOwnerId: /^\W*creator[\W_]*id/i.test(cellAt(headings, columns.mapping.creatorId)),
@@ -176,18 +175,11 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
   };
 }
 
-function guessedFlags(cells: readonly string[], columns: Columns): Guesses | undefined {
-  const { headings, mapping, fallbacks, secrets } = columns;
+function flagProblem(cells: readonly string[], { headings, mapping, fallbacks, secrets }: Columns): string | undefined {
   const all = [...(Object.entries(mapping) as [Field, number][]), ...fallbacks];
-  const isUnknown = ([field, i]: readonly [Field, number]): boolean =>
-    !secrets.includes(i) && isUnknownFlag(field, cellAt(cells, i));
-  const unknown = all.filter(isUnknown);
-  if (unknown.length === 0) return undefined;
-  const messages = unknown.map(
-    ([, i]) =>
-      `${excerpt(cellAt(cells, i))} in the column ${labelOf(headings, i)} is neither true nor false; it counts as true`,
-  );
-  return { messages, mayDisable: unknown.some(([field]) => disablingColumns.has(field)) };
+  const [, index] = all.find(([field, i]) => !secrets.includes(i) && isUnknownFlag(field, cellAt(cells, i))) ?? [];
+  if (index === undefined) return undefined;
+  return `${excerpt(cellAt(cells, index))} in the column ${labelOf(headings, index)} is neither true nor false; write "true" or "false"`;
 }
 
 export function isUsed({ mapping, fallbacks }: Columns, index: number): boolean {

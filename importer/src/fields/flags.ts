@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the words in flag columns that are neither true nor false. Such a word counts as true, so that a restriction in
-// another language is not lost, and it is reported.
+// Finds the words in flag columns that are neither true nor false. Such a word makes its row invalid, because
+// either guess could publish a restricted link or stop a live one.
 import { booleanOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import { isOn, isSet } from '../model/cells.ts';
 import { isHeadingOf } from '../model/headings.ts';
 import type { Field } from '../model/headings.ts';
 
-/** The flag columns that disable a link. */
-export const disablingColumns: ReadonlySet<Field> = new Set(['disabled', 'banned', 'password']);
-
 const flagColumns = new Set<Field>([
   ...booleanOptionNames,
-  ...disablingColumns,
+  'disabled',
+  'banned',
+  'password',
   'dropQuery',
   'subpathMatching',
   'preservePathSuffix',

@@ -11,6 +11,7 @@ export interface LinkName {
   /** The short URL as the source wrote it, without its host. Relative destinations resolve against it. */
   readonly path?: string | undefined;
   readonly scheme?: string | undefined;
+  readonly isCustom?: true;
 }
 
 /** A Bitly row with a custom link has two names. */
@@ -34,7 +35,9 @@ export function namesOf(
   const listed = customLink?.split(/[\s,;|]+/) ?? [];
   for (const word of listed.filter((text) => isNull(text) && /^[a-z]+$/i.test(text)))
     warn(`the custom link ${excerpt(word)} was read as an empty cell, and was not kept as a code`);
-  const custom = listed.filter((text) => !isNull(text)).map(splitShortUrl);
+  const custom = listed
+    .filter((text) => !isNull(text))
+    .map((text): LinkName => ({ ...splitShortUrl(text), isCustom: true }));
   const others = custom.filter((one) => one.code !== main?.code || (one.host ?? host) !== host);
   return main === undefined && others.length > 0
     ? others

@@ -23,6 +23,7 @@ export type LinkState =
   | {
       readonly status?: undefined;
       readonly isBanned: boolean;
+      readonly isExpired: boolean;
       readonly isDisabled: boolean;
       readonly hasPassword: boolean;
     };
@@ -31,7 +32,6 @@ export function stateOf(fields: Fields): LinkState {
   const [status, enabled] = [statusOf(fields.status), statusOf(fields.enabled)];
   const is = (wanted: Status, ...flags: (string | undefined)[]): boolean =>
     status === wanted || enabled === wanted || flags.some(isSet);
-  if (is('expired', fields.expired)) return { status: 'skipped', message: 'the link is expired' };
   if (is('deleted', fields.deleted, fields.removedAt)) return { status: 'skipped', message: 'the link is deleted' };
   const { httpStatus = fields.redirectStatus ?? '' } = fields;
   if (isHttpStatus(httpStatus) && !/^30[12378]/.test(httpStatus))
@@ -47,13 +47,14 @@ export function stateOf(fields: Fields): LinkState {
   const isBanned = is('banned', fields.banned);
   return {
     isBanned,
+    isExpired: is('expired', fields.expired),
     isDisabled: isBanned || is('disabled', fields.disabled),
     hasPassword: fields.password !== undefined || is('protected', fields.passwordHash),
   };
 }
 
 /** From the least to the most strict. An unknown word rejects its row. */
-const strictness = ['active', 'disabled', 'protected', 'banned', undefined, 'deleted', 'expired'] as const;
+const strictness = ['active', 'disabled', 'protected', 'banned', 'expired', undefined, 'deleted'] as const;
 
 export function stricterStatus(a: string, b: string): string {
   return strictness.indexOf(statusOf(b)) > strictness.indexOf(statusOf(a)) ? b : a;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the HTTP status with which the source redirected. A link keeps it only on request, because browsers may cache a
-// permanent redirect, which hides clicks and later edits. Otherwise, the report says that the status is not kept.
+// Finds the HTTP status with which the source redirected. A link keeps it only on request, and
+// otherwise follows the cluster's setting.
 import type { ImportedLink } from '@shortlink/client/api.gen.ts';
 import { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import { cellAt, isOff, isOn } from '../model/cells.ts';

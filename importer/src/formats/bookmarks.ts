@@ -9,7 +9,7 @@ const argument = /%s/gi;
 
 export function bookmarkEntries(text: string, notices: Notices): readonly Entry[] {
   if (text.split(/<DL>/i).length > text.split(/<\/DL>/i).length)
-    notices.add('a list of bookmarks does not end, so the file may be truncated');
+    notices.addMissing('a list of bookmarks does not end, so the file is truncated');
   let line = 1;
   let counted = 0;
   const bookmarks = text.matchAll(/<A\s([^<>]*)>([^<]*)(?:<\/A>\s*(?:<DD>([^<]*))?)?/gi);

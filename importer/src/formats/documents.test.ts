@@ -137,11 +137,8 @@ describe.each([
     [{ links: [menu], visits: [1, 2].map(() => ({ path: '/jobs', referrer: offer.url })) }, 'visits'],
     [{ redirects: [menu], links: [offer, offer] }, 'links'],
     [{ rows: [menu], urls: [offer.url, offer.url] }, 'urls'],
-  ])('a larger list is only reported if the one that is read is evident in %j', async (value, larger) => {
-    expect(await readRows(render(value))).toMatchObject({
-      rows: [{ link: menu }],
-      notices: matching(`the list "${larger}" was not read`),
-    });
+  ])('a larger list stops the import even if the smaller one has a known name: %j', async (value, larger) => {
+    await expect(read(render(value))).rejects.toThrow(`the list "${larger}" has more links`);
   });
 
   test('a map with one URL and a placeholder is read as one link, with a note', async () => {

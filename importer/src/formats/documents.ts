@@ -25,13 +25,8 @@ interface EntryList {
 export const yamlMaxBytes = 4 * 1024 * 1024;
 
 /** @throws ImportError */
-export function listsOf(
-  { value, locate }: Document,
-  notices: Notices,
-  wanted?: string,
-  asksForList = false,
-): readonly EntryList[] {
-  const found = linkListsOf(value, notices, wanted, asksForList);
+export function listsOf({ value, locate }: Document, notices: Notices, wanted?: string): readonly EntryList[] {
+  const found = linkListsOf(value, notices, wanted);
   const lists = found.length > 0 ? found : codeMapOf(value, notices, wanted);
   if (lists.length === 0) {
     if (!isSingleLink(value)) throw new ImportError('the document has no list of links or redirects');

@@ -222,20 +222,13 @@ function unreadLists(all: readonly LinkList[], read: ReadonlySet<LinkList>): Rea
 }
 
 /** Returns the lists with the wanted label, or else the best ones, and reports the others. @throws UnreadListError */
-function chooseLists(
-  all: readonly LinkList[],
-  notices: Notices,
-  wanted: string | undefined,
-  asksForList: boolean,
-): readonly LinkList[] {
+function chooseLists(all: readonly LinkList[], notices: Notices, wanted: string | undefined): readonly LinkList[] {
   const chosen = all.filter((list) => labelOf(list) === wanted);
   const lists = chosen.length > 0 ? chosen : bestOf(all);
   const size = sizeOf(lists);
   const unread = unreadLists(all, new Set(lists));
-  const hasKnownName = lists.some(({ name }) => isNamed(name));
   // Deleted or private links are left out on purpose, however many they are.
-  const isRival = (list: LinkList): boolean =>
-    rankOf(list) >= 0 && (asksForList || (!hasKnownName && list.hasUnknownLinks === true));
+  const isRival = (list: LinkList): boolean => rankOf(list) >= 0;
   for (const [label, group] of unread) {
     if (chosen.length === 0 && sizeOf(group) > size && group.some(isRival)) {
       const labels = [...new Set(lists.map(labelOf))];
@@ -252,13 +245,8 @@ function chooseLists(
 }
 
 /** Returns no list if the value is itself a link, or has none. Reports what is around the lists. @throws ImportError */
-export function linkListsOf(
-  value: unknown,
-  notices: Notices,
-  wanted?: string,
-  asksForList = false,
-): readonly LinkList[] {
-  return withSurroundings(value, chooseLists(listsIn(value, [], ''), notices, wanted, asksForList), notices);
+export function linkListsOf(value: unknown, notices: Notices, wanted?: string): readonly LinkList[] {
+  return withSurroundings(value, chooseLists(listsIn(value, [], ''), notices, wanted), notices);
 }
 
 /**

@@ -35,7 +35,8 @@ export class Pages {
 
   report(notices: Notices): void {
     if (this.#total > this.#links)
-      notices.add(`the file is incomplete: it has ${this.#links} of ${this.#total} links; ${pagesAdvice}`);
-    else if (this.#hasNext) notices.add(`the file may be incomplete: its last page names a next one; ${pagesAdvice}`);
+      notices.addMissing(`the file is incomplete: it has ${this.#links} of ${this.#total} links; ${pagesAdvice}`);
+    else if (this.#hasNext)
+      notices.addMissing(`the file is incomplete: its last page names a next one; ${pagesAdvice}`);
   }
 }

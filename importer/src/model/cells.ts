@@ -87,7 +87,7 @@ export function isOn(text: string): boolean {
   return text.length <= wordMaxLength && onWords.has(folded(text));
 }
 
-/** Any unknown word counts as set, so that a restriction in another language is not lost. */
+/** Whether a cell has a value other than false. `isUnknownFlag` rejects the unknown words in flag columns first. */
 export function isSet(text: string | undefined): text is string {
   return !isNull(text) && !isOff(text);
 }

@@ -56,8 +56,6 @@ export interface ReadOptions {
   readonly timeZone?: string | undefined;
   /** The name of a worksheet or of a document's list, or a worksheet's number from 1. The default is detected. */
   readonly sheet?: string | undefined;
-  /** Stops the import of a document whenever a larger list would not be read, so that the user can choose one. */
-  readonly asksForList?: boolean | undefined;
   /** The address of the site that served relative destinations. */
   readonly baseUrl?: string | undefined;
   /** Overrides whether links forward the query. By default, they do if their source did. */
@@ -83,8 +81,6 @@ export interface Guesses {
   readonly messages: readonly string[];
   /** Whether a spreadsheet may have converted the code. */
   readonly isCodeUncertain?: boolean;
-  /** Whether a word that is neither true nor false disables the link. */
-  readonly mayDisable?: boolean;
 }
 
 /** One row of any format, before its values are interpreted. */
@@ -146,11 +142,19 @@ const ignoredMax = 50;
 
 /** Collects what the user should know about the whole file while it is read. */
 export class Notices {
+  /** Whether the file says that it lacks links. */
+  isIncomplete = false;
   readonly #texts = new Set<string>();
   readonly #ignored = new Set<string>();
 
   add(text: string): void {
     if (this.#texts.size < noticesMax) this.#texts.add(text);
+  }
+
+  /** Adds the reason why the file is known to lack links. */
+  addMissing(text: string): void {
+    this.isIncomplete = true;
+    this.#texts.add(text);
   }
 
   /** Records a column or field that was not imported. */

@@ -47,7 +47,11 @@ const products: readonly KnownProduct[] = [
   },
   {
     name: 'shlink',
-    signatures: ['createdat shorturl longurl title tags visits', 'createdat shortcode shorturl longurl'],
+    signatures: [
+      'createdat shorturl longurl title tags visits',
+      'createdat shortcode shorturl longurl',
+      'datecreated shortcode shorturl longurl',
+    ],
     complete: /maxvisits$/,
     omits: omission("Shlink's CSV", 'validity dates, visit limits and redirect rules', fromApi),
     notices: [],
@@ -74,6 +78,7 @@ const products: readonly KnownProduct[] = [
     notices: [],
     forwardsQuery: true,
   },
+  { name: 'kutt', signatures: ['address target visitcount'], notices: [] },
   { name: 'Ghost', signatures: ['from to permanent'], notices: [], translate: ghostRow, forwardsQuery: true },
   {
     name: 'yourls',
@@ -109,6 +114,10 @@ function knownProductOf(headings: readonly string[], format: ReadOptions['format
 export function isProductExport(headings: readonly string[], { format }: ReadOptions): boolean {
   const product = knownProductOf(headings, format);
   return product !== undefined && (product.name === format || headings.some((one) => isHeadingOf('createdAt', one)));
+}
+
+export function isFromProduct(headings: readonly string[], { format }: ReadOptions): boolean {
+  return knownProductOf(headings, format) !== undefined;
 }
 
 export function productOf(headings: readonly string[], { format, forwardQuery }: ReadOptions): Product {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resolves links whose destination is another short link. The cluster rejects such a destination because it could form
 // a loop, so these rows wait until all others are imported, and then get the destination of the link that they name.
-// A row with `alias-of:` also waits for its target, but keeps its destination. With `keepAliases`, a plain reference
+// A row with `alias-of:` also waits for its target, but keeps its destination. By default, a plain reference
 // to a link of the file becomes such a row.
 import type { ImportedLink, ImportResult, Link, Methods } from '@shortlink/client/api.gen.ts';
 import { hasBooleanRestriction } from '@shortlink/client/boolean-options.gen.ts';
@@ -52,7 +52,7 @@ export class Aliases {
   readonly #targets = new Map<string, Target | string>();
   #waitingLength = 0;
 
-  constructor(domains: DomainChoice, keepsAliases = false) {
+  constructor(domains: DomainChoice, keepsAliases = true) {
     this.#domains = domains;
     this.#keepsAliases = keepsAliases;
   }

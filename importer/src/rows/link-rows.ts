@@ -15,13 +15,14 @@ import { parseDate, precisionOf } from '../fields/dates.ts';
 import { destinationOf, relativeProblem } from '../fields/destinations.ts';
 import type { DestinationContext } from '../fields/destinations.ts';
 import { namesOf, pathCode } from '../fields/link-names.ts';
+import type { LinkName } from '../fields/link-names.ts';
 import { stateOf } from '../fields/link-state.ts';
 import { keptStatus } from '../fields/source-status.ts';
 import type { StatusPolicy } from '../fields/source-status.ts';
 import type { TimeZone } from '../fields/time-zone.ts';
 import { countOf, isNull, isOff, isSet, jsonListOf, startsWithHost, tagsOf } from '../model/cells.ts';
 import { excerpt, isObject } from '../model/source.ts';
-import type { Fields, Notices, ReadOptions, SourceRow } from '../model/source.ts';
+import type { Fields, ReadOptions, SourceRow } from '../model/source.ts';
 
 export type LinkRow =
   | {
@@ -41,6 +42,7 @@ export type LinkRow =
       readonly guesses?: SourceRow['guesses'];
       readonly raw?: SourceRow['raw'];
       readonly isOwnExport?: boolean | undefined;
+      readonly isFromProduct?: boolean | undefined;
       /** Other creator IDs that an earlier import may have chosen for the owner in the file. */
       readonly formerCreatorIds?: readonly string[];
       /** Set if a reference to another link became an alias. This row replaces it if the cluster rejects the alias. */
@@ -58,7 +60,8 @@ export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' 
   /** Whether the source forwards the query of links that do not say otherwise. */
   readonly forwardsQuery?: boolean | undefined;
   readonly isOwnExport?: boolean | undefined;
-  readonly notices?: Notices;
+  /** Whether the file is recognized as that of another shortener. */
+  readonly isFromProduct?: boolean | undefined;
   /** Returns the time zone of start and end dates that have none. */
   readonly zoneOf: (precision: 'day' | 'clock') => TimeZone | undefined;
 }
@@ -75,12 +78,12 @@ export const fixedQueryWarning =
 const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
 
 export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[] {
-  const { line, fields = {}, problem, skipped, warning, isExact = false } = row;
+  const { line, problem, skipped, warning, isExact = false } = row;
+  const fields = withTombstone(row);
   if (problem !== undefined) return [{ line, status: 'invalid', message: problem }];
   if (skipped !== undefined) return [{ line, status: 'skipped', message: skipped }];
   const state = stateOf(removalOf(fields) === undefined ? fields : {});
-  if (state.status !== undefined)
-    return [{ line, status: state.status, message: [state.message, ...(row.guesses?.messages ?? [])].join('; ') }];
+  if (state.status !== undefined) return [{ line, status: state.status, message: state.message }];
   const [warnings, problems]: [string[], string[]] = [warning === undefined ? [] : [warning], []];
   const warn = (message: string): undefined => void warnings.push(message);
   // Only this product's export restores a block, because only an administrator can remove one.
@@ -90,6 +93,9 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   const { dateOrder, baseUrl, zoneOf } = context;
   const reject = (message: string): undefined => void problems.push(message);
   const link = linkOf(fields, { name: names[0], dateOrder, zoneOf, baseUrl, isExact, warn, reject });
+  // Only a past expiry makes the cluster store the link as expired.
+  if (state.isExpired && !isPast(link.expiresAt))
+    return [{ line, status: 'skipped', message: 'the link is expired, but has no past expiry' }];
   if (problems.length > 0) return [{ line, status: 'invalid', message: [...new Set(problems)].join('; ') }];
   addCampaign(link, row, warn);
   link.disabled = state.isDisabled || undefined;
@@ -100,15 +106,16 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   const isInherited =
     context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
   if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? '')) warn(fixedQueryWarning);
-  noteSharedTotal(link, names.length, context);
-  return names.map(({ code, host, path = '' }, i): LinkRow => {
+  const counted = customOrFirst(names);
+  return names.map((name): LinkRow => {
+    const { code, host, path = '' } = name;
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     if (code?.includes('@') === true)
       return { line, status: 'invalid', message: `the code ${excerpt(code)} cannot contain "@"` };
     const mayStartWithHost =
       !isExact && host === undefined && path.includes('/') && (startsWithHost(path) || path.startsWith('go/'));
-    // The total belongs to the row, so it is counted once.
-    const clicks = i === 0 ? link.clicks : undefined;
+    // The total is counted once. In an update, the 0 clears the total that another name of the row has.
+    const clicks = name === counted ? link.clicks : link.clicks && 0;
     return {
       line,
       host,
@@ -119,17 +126,12 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       warnings,
       guesses: row.guesses,
       raw: row.raw,
-      isOwnExport: context.isOwnExport,
+      // Each line of JSON has its own columns. The rules of a web server are exact too, but have none.
+      isOwnExport: context.isOwnExport === true || (isExact && row.raw !== undefined) || 'removalReason' in fields,
+      isFromProduct: context.isFromProduct,
       link: withoutUndefined({ ...link, code, clicks }),
     };
   });
-}
-
-function noteSharedTotal({ clicks = 0 }: LinkFields, nameCount: number, { notices }: RowContext): void {
-  if (nameCount > 1 && clicks > 0)
-    notices?.add(
-      'the click total of a row with a custom link went to its first short URL, such as the one on bit.ly, so the custom link starts with 0 clicks',
-    );
 }
 
 /** A declared encoding is applied without a check, so invalid bytes have become U+FFFD. */
@@ -139,6 +141,14 @@ function checkCharacters(fields: Fields, { warn, reject }: Reading): void {
     reject('the code has a damaged character; check --encoding');
   if ([fields.title, fields.tags, fields.notes].some(isDamaged))
     warn('the title, tags or notes have a damaged character; check --encoding');
+}
+
+function isPast(time: string | undefined): time is string {
+  return time !== undefined && Date.parse(time) <= Date.now();
+}
+
+function customOrFirst(names: readonly LinkName[]): LinkName | undefined {
+  return names.find(({ isCustom }) => isCustom) ?? names[0];
 }
 
 function addCampaign(link: LinkFields, row: SourceRow, warn: Reading['warn']): void {
@@ -155,6 +165,13 @@ function addCampaign(link: LinkFields, row: SourceRow, warn: Reading['warn']): v
 function forwardsQuery({ forwardQuery, dropQuery }: Fields, context: RowContext): boolean {
   const byDefault = context.forwardsQuery === true && !isSet(dropQuery);
   return context.forwardQuery ?? (forwardQuery === undefined ? byDefault : isSet(forwardQuery));
+}
+
+/** In this product's CSV, an expired link that has lost its fields has only a code and a past expiry. */
+function withTombstone({ fields = {}, isExact = false }: SourceRow): Fields {
+  const { url, creatorId, expiresAt } = fields;
+  const isTombstone = isExact && (url ?? creatorId) === undefined && isPast(expiresAt);
+  return isTombstone ? { ...fields, removalReason: 'expired', removedAt: expiresAt } : fields;
 }
 
 /** Only this product's export says how a link was removed, and that imports its tombstone. */

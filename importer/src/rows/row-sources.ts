@@ -2,8 +2,7 @@
 // Adds `source` to the links that need it. The cluster sees one batch at a time, and only the fields that have a value,
 // so it cannot know about earlier rows, ignored columns or empty cells.
 import type { ImportedLink, RowSource } from '@shortlink/client/api.gen.ts';
-import { booleanRestrictionNames, settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
-import { hostNameOf } from '@shortlink/client/codes.ts';
+import { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import { publicAttributeNames } from '@shortlink/client/link-attributes.gen.ts';
 import { isHttpStatus } from '../model/cells.ts';
 import { ImportError } from '../model/source.ts';
@@ -15,9 +14,6 @@ type Row = Extract<LinkRow, { readonly link: ImportedLink }>;
 interface SourceOptions extends Pick<ReadOptions, 'columns' | 'forwardQuery'> {
   readonly onConflict: string;
   readonly reuse?: boolean | undefined;
-  /** Set if the user chose the domain for hosts that are not configured. */
-  readonly domain?: string | undefined;
-  readonly retiredHosts?: ReadonlySet<string>;
 }
 
 const options = [...settableOptionNames.filter((name) => name !== 'password'), 'expiresAt'] as const;
@@ -53,17 +49,14 @@ export class RowSources {
     return Object.keys(source).length === 0 && !isUpdate ? row : { ...row, link: { ...link, source } };
   }
 
-  #identity({ isOwnExport = false, hasExactOwner = false, host, guesses }: Row): RowSource {
-    const { columns, domain, retiredHosts } = this.#options;
-    const isExport = isOwnExport || hasExactOwner;
-    // The unknown host of another shortener is meant to use the default domain.
-    const isMissing = host !== undefined && (isExport || retiredHosts?.has(hostNameOf(host)) === true);
+  #identity({ link, isOwnExport = false, isFromProduct = false, guesses }: Row): RowSource {
     const uncertainFields = guesses?.isCodeUncertain === true ? (['code'] as const) : [];
+    // An unknown table may be an export from which columns were removed, whose totals include the clicks counted here.
+    const mayCountTwice = isOwnExport || (!isFromProduct && link.clicks !== undefined);
     return {
-      ...(isExport && { isExport }),
-      ...((isExport || uncertainFields.length > 0) && { uncertainFields }),
-      ...(isOwnExport && !columns?.clicks && { keepsCounts: true }),
-      ...(isMissing && domain === undefined && { missingDomain: host }),
+      ...(isOwnExport && { isExport: true }),
+      ...((isOwnExport || uncertainFields.length > 0) && { uncertainFields }),
+      ...(mayCountTwice && !this.#options.columns?.clicks && { keepsCounts: true }),
     };
   }
 
@@ -105,20 +98,6 @@ function descriptionsOf(link: ImportedLink): readonly unknown[] {
 
 function isExclusive({ hasPassword, passwordHash, maxVisits }: ImportedLink): boolean {
   return hasPassword === true || (passwordHash ?? maxVisits) !== undefined;
-}
-
-const restrictions = [
-  'disabled',
-  'blocked',
-  'passwordHash',
-  'maxVisits',
-  'expiresAt',
-  'validFrom',
-  ...booleanRestrictionNames,
-] as const;
-
-export function restrictionsOf(link: ImportedLink): readonly string[] {
-  return restrictions.filter((name) => link[name] !== undefined);
 }
 
 /** Returns a text that is equal for rows whose visitors would get the same responses. */

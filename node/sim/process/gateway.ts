@@ -273,7 +273,11 @@ export class Gateway {
   /** Gives a live or deleted link a destination by an import, which needs no idempotency key to be repeated. */
   async replaceLink(code: string, url: string): Promise<void> {
     const row = { code, url, source: { emptyFields: ['forwardQuery'] } };
-    const [result] = await this.#importLinks([row], { deadlineMs: this.deadlineMs, onConflict: 'update' });
+    const [result] = await this.#importLinks([row], {
+      deadlineMs: this.deadlineMs,
+      onConflict: 'update',
+      keepEdits: false,
+    });
     if (result?.status !== 'updated' && result?.status !== 'restored' && result?.status !== 'exists')
       throw new Error(`the import of ${code} returned ${JSON.stringify(result)}`);
   }

@@ -53,14 +53,27 @@ function expectImport({ world, intent }: Turn, link: Link, url: string): void {
   if (world.links.ownHosts.has(new URL(url).host)) intent.resolved.add(link);
 }
 
+/** Releases have different defaults, so the flags state both settings, unless the step chooses the newest form. */
+function importFlags(turn: Turn, keepsEdits: boolean | undefined): readonly string[] {
+  const keepsAliases = turn.hasRelease('0.9') ? turn.flag('keepAliases') : undefined;
+  if (turn.hasRelease('unreleased') && turn.flag('byDefault'))
+    return [
+      ...(keepsEdits === false ? ['--overwrite-edits'] : []),
+      ...(keepsAliases === false ? ['--keep-aliases=false'] : []),
+    ];
+  return [
+    ...(keepsEdits === undefined || !turn.hasRelease('0.8') ? [] : [`--keep-edits=${keepsEdits}`]),
+    ...(keepsAliases === undefined ? [] : [`--keep-aliases=${keepsAliases}`]),
+  ];
+}
+
 async function importFile(turn: Turn): Promise<void> {
   const { exported } = turn.world;
   turn.onlyIf(exported !== undefined);
   const mode = turn.choose('mode', ['update', 'update', 'skip', 'rename']);
   const keepsEdits = mode === 'update' && turn.hasRelease('0.8') && turn.flag('keepEdits');
   turn.actAsAnyone('create');
-  const args = [fileOf(turn), '--on-conflict', mode, ...(keepsEdits ? ['--keep-edits'] : [])];
-  if (turn.hasRelease('0.9') && turn.flag('keepAliases')) args.push('--keep-aliases');
+  const args = [fileOf(turn), '--on-conflict', mode, ...importFlags(turn, mode === 'update' ? keepsEdits : undefined)];
   const result = await turn.attempt({ 'shortlink import': args });
   // An update applies the state that the file has for each link.
   for (const [link, fields] of mode === 'update' ? (exported ?? []) : []) {
@@ -81,7 +94,7 @@ async function importFromStaging(turn: Turn): Promise<void> {
   const row = { code, url: chooseDestination(turn, code), creatorId, createdAt, updatedAt: createdAt };
   const file = join(turn.connection.directory, 'staging.ndjson');
   writeFileSync(file, `${JSON.stringify(row)}\n`);
-  await turn.send({ 'shortlink import': [file, '--on-conflict', 'update'] });
+  await turn.send({ 'shortlink import': [file, '--on-conflict', 'update', ...importFlags(turn, false)] });
   link.identities.add(code);
   expectImport(turn, link, row.url);
 }

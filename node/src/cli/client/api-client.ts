@@ -213,7 +213,6 @@ function replyOf(url: string, { ok, status, headers }: Response, body: JsonRecor
   const isFromNode = problem !== undefined;
   if (hasType(body, 'rate-limited') || hasType(body, 'request-timeout'))
     return { failure: message, isConnectionRefused: false, isFromNode, isRejected: true };
-  if (body?.['reason'] === 'indexTruncated') throw new CliError('unavailable', message);
   const isRejected = hasType(body, 'unavailable') || hasType(body, 'overloaded');
   if (retriedStatuses.has(status)) return { failure: message, isConnectionRefused: false, isFromNode, isRejected };
   // A 404 from a proxy, or for an unknown API path, does not mean that the link or node named in the command is

@@ -82,7 +82,7 @@ test('an import matches teams and addresses, but neither display names nor creat
 });
 
 test.each([
-  ['Owner', 'script', [], 'Marketing'],
+  ['Owner', 'script', [], 'team:marketing'],
   ['Owner', 'script', ['--match-owners'], 'team:marketing'],
   ['creator_id', 'terminal', [], 'Marketing'],
   ['creatorId', 'script', ['--match-owners'], 'team:marketing'],

@@ -12,7 +12,7 @@ import { asServiceError } from '../../services/shared/result-errors.ts';
 import { confirm } from '../output/preview.ts';
 import { printWarnings } from '../output/print-warnings.ts';
 import { importOnce, withImportFile } from './import-client.ts';
-import type { Destination, ImportRequest } from './import-client.ts';
+import type { Destination, ImportOutcome, ImportRequest } from './import-client.ts';
 
 interface Cluster extends Pick<Destination, 'owners'> {
   readonly api: Methods;
@@ -30,7 +30,7 @@ export async function importIntoCluster(io: Io, cluster: Cluster, given: ImportR
   // A domain is not added for a file that cannot be read, because it takes its host from the default domain.
   const isReadTwice = !given.dryRun && (asks || plannedDomains.length > 0);
   await withImportFile(io, cluster, { ...importing, isReadTwice }, async (file) => {
-    const preview = async (to: Io, isJson: boolean): Promise<ImportSummary> => {
+    const preview = async (to: Io, isJson: boolean): Promise<ImportOutcome> => {
       const summary = await importOnce(to, cluster, file, { ...importing, dryRun: true, isJson, plannedDomains });
       if (!isJson) for (const line of await adviceOf(api, summary, importing)) to.err(visibleText(line));
       return summary;
@@ -70,10 +70,12 @@ async function missingDomains({ api, hosts }: Cluster): Promise<readonly string[
 
 async function adviceOf(
   api: Methods,
-  { unowned, hosts }: ImportSummary,
+  { unowned, hosts, rejectedHosts }: ImportSummary,
   { owner }: ImportRequest,
 ): Promise<readonly string[]> {
-  const lines = Array.from(hosts.keys(), (host) => `pass --add-domain ${host} to keep the links of that host on it`);
+  const lines = [...hosts.keys(), ...rejectedHosts].map(
+    (host) => `pass --add-domain ${host} to keep the links of that host on it`,
+  );
   if (unowned === 0) return lines;
   const id = owner ?? (await api.getSession()).creatorId ?? 'anonymous';
   const advice = owner === undefined ? '; pass --owner team:NAME so that the members of a team can see them' : '';

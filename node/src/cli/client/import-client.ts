@@ -4,6 +4,7 @@ import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
+import { counted } from '@shortlink/common/plural.ts';
 import type { ImportOwners } from '@shortlink/importer/import-owners.ts';
 import { adviceOf } from '@shortlink/importer/model/questions.ts';
 import { ImportError } from '@shortlink/importer/model/source.ts';
@@ -24,6 +25,13 @@ export interface ImportRequest
     > {
   readonly path: string;
   readonly isJson: boolean;
+  /** Whether the user has chosen to leave conflicting rows out, so that they are no failure. */
+  readonly acceptsConflicts: boolean;
+}
+
+export interface ImportOutcome extends ImportSummary {
+  /** Whether the file says that it lacks links. */
+  readonly isIncomplete: boolean;
 }
 
 /** A cluster, or a bulk load. */
@@ -50,6 +58,9 @@ const hints: Readonly<Partial<Record<keyof ReadOptions, string>>> = {
   encoding: '; save the file as UTF-8 ("CSV UTF-8" in Excel), or pass --encoding with a name such as windows-1252',
 };
 
+const ignoredTotalsNotice =
+  'existing links keep their click totals, because the file may include the clicks counted here; pass --columns clicks=COLUMN to replace the imported totals';
+
 function hintFor({ option = 'format', answers }: ImportError): string {
   return answers.length > 0 ? `; ${adviceOf(answers)}` : (hints[option] ?? '');
 }
@@ -63,8 +74,8 @@ export async function importFile(io: Io, destination: Destination, importing: Im
 export async function withImportFile(
   io: Io,
   destination: Destination,
-  importing: InputOptions,
-  use: (file: ImportFile) => Promise<ImportSummary>,
+  importing: InputOptions & Pick<ImportRequest, 'acceptsConflicts' | 'onConflict'>,
+  use: (file: ImportFile) => Promise<ImportOutcome>,
 ): Promise<void> {
   const { path } = importing;
   try {
@@ -72,7 +83,15 @@ export async function withImportFile(
     const earlierRows = destination.commit === undefined ? 'earlier rows were processed' : 'nothing was written';
     if (summary.isStopped) throw new CliError('conflict', `stopped at the first conflict; ${earlierRows}`);
     if (summary.counts.invalid > 0)
-      throw new CliError('usage', `${summary.counts.invalid} invalid rows were not imported`);
+      throw new CliError('usage', `the import left out ${counted(summary.counts.invalid, 'invalid row')}`);
+    if (summary.isIncomplete) throw new CliError('usage', `${path} is incomplete, so links are missing`);
+    const conflicts = summary.counts.conflict + summary.partlyApplied;
+    const flag = importing.onConflict === 'update' ? '--keep-edits' : '--on-conflict skip';
+    if (conflicts > 0 && !importing.acceptsConflicts)
+      throw new CliError(
+        'conflict',
+        `the import did not apply ${counted(conflicts, 'conflicting row')}; pass ${flag} to accept that`,
+      );
   } catch (error) {
     if (error instanceof ImportError)
       throw new CliError('usage', `${path}: ${error.message}${hintFor(error)}`, {
@@ -97,10 +116,15 @@ export async function importOnce(
   destination: Destination,
   file: ImportFile,
   importing: ImportRequest,
-): Promise<ImportSummary> {
+): Promise<ImportOutcome> {
   const { onConflict, keepEdits, dryRun, domain, isJson } = importing;
   const { api, owners, commit, signal, onProgress = showProgress.bind(undefined, io) } = destination;
-  const { format, notices, links } = await openImport(file, { ...importing, readWorkbook, loadToml, loadYaml });
+  const { format, notices, isIncomplete, links } = await openImport(file, {
+    ...importing,
+    readWorkbook,
+    loadToml,
+    loadYaml,
+  });
   let bytesRead = 0;
   const output = new ImportReport(io, importing);
   const onBatch: ImportOptions['onBatch'] = async (reports, { counts }) => {
@@ -115,6 +139,8 @@ export async function importOnce(
   const summary = await runImport(api, owners?.resolve(batches) ?? batches, {
     ...importing,
     readOptions: importing,
+    // A pipe that is streamed has no size, and cannot be read again.
+    reread: file.size === 0 ? undefined : links,
     onBatch,
     signal,
   }).finally(() => {
@@ -127,6 +153,7 @@ export async function importOnce(
     ...notices(),
     ...(owners?.notices() ?? []),
     ...changeNotices(summary, keepEdits),
+    ...(summary.hasIgnoredTotals === true ? [ignoredTotalsNotice] : []),
     ...hostNotices(summary, domain),
     ...more,
   ];
@@ -141,5 +168,5 @@ export async function importOnce(
     io.out(`${prefix}${counts.map(([status, count]) => `${count} ${status}`).join(', ')}`);
     if (written !== undefined) io.out(written.text);
   }
-  return summary;
+  return { ...summary, isIncomplete: isIncomplete() };
 }

@@ -34,14 +34,14 @@ test('a truncated search says which links it may lack', async () => {
   expect((await run('link search')).err).toContain('created up to 2024-01-01');
 });
 
-test('a truncated export is reported as unavailable, but is not retried', async () => {
+test('a truncated export is a failed precondition, and is not retried', async () => {
   const { api, run } = await start();
   const search = vi.spyOn(api.search, 'links').mockResolvedValue(truncatedPage);
-  expect((await run('export --tag a')).exitCode).toBe(exitCodes.unavailable.code);
+  expect((await run('export --tag a')).exitCode).toBe(exitCodes.conflict.code);
   expect(search).toHaveBeenCalledOnce();
   for (const path of ['links:export?', 'clicks:export?format=csv&'])
     expect(await api.request('GET', `/api/v1/${path}tag=a`, { token: adminToken })).toMatchObject({
-      status: 503,
+      status: 412,
       body: { reason: 'indexTruncated', retryable: false },
     });
 });

@@ -16,14 +16,14 @@ export async function start(token = apiToken) {
     expect(api.errors).toEqual([]);
   });
   const cli = async (...args: string[]) => runCli(args, { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token });
-  const importText = async (text: string, ...args: string[]) => {
+  const importText = async (text: string | Uint8Array, ...args: string[]) => {
     writeFileSync(join(directory, 'input'), text);
     return cli('import', join(directory, 'input'), ...args);
   };
-  const report = async (text: string, ...args: string[]) =>
+  const report = async (text: string | Uint8Array, ...args: string[]) =>
     JSON.parse((await importText(text, '--output', 'json', ...args)).out) as Record<string, unknown>;
-  const exported = async (format: string) => {
-    await cli('export', '--format', format, '--out', join(directory, 'output'));
+  const exported = async (format: string, ...args: string[]) => {
+    await cli('export', '--format', format, ...args, '--out', join(directory, 'output'));
     return readFileSync(join(directory, 'output'), 'utf8');
   };
   const get = async (code: string) => api.request('GET', `/api/v1/links/${code}`);

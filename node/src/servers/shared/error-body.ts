@@ -65,9 +65,7 @@ export function ageHeader(ageMs: number): { readonly age: string } {
 /** Describes the failure of one link or shard of a batch. */
 export function problemOfError(error: ServiceError): Problem {
   const problem = problemOf(error.kind, error.message, error.field);
-  // This error is permanent, although its status is 503.
-  const retryable = problem.retryable && error.reason !== 'indexTruncated';
-  return { ...problem, retryable, title: error.title ?? problem.title, ...(error.reason && { reason: error.reason }) };
+  return { ...problem, title: error.title ?? problem.title, ...(error.reason && { reason: error.reason }) };
 }
 
 function problemOf(kind: ErrorKind, detail: string, field?: string): Problem {

@@ -129,7 +129,7 @@ function importUpdate(suffix: string, expected: Api.ImportResult['status']): Lin
     let isChanged = false;
     await http('importLinks', 'write', async (api, { code }) => {
       const { results } = await api.importLinks({
-        body: { links: [{ code: code + suffix, url }], onConflict: 'update' },
+        body: { links: [{ code: code + suffix, url }], onConflict: 'update', keepEdits: false },
       });
       isChanged = results[0]?.status === expected;
     }).run(caller, target);

@@ -14,7 +14,7 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import { visibleDifferences } from '../links/reuse/link-identity.ts';
 import type { Holder } from '../shared/code-holders.ts';
 import { statusConflict } from '../shared/result-errors.ts';
-import { isLive, withNotes } from './import-plan.ts';
+import { isLive, keepsEdits, withNotes } from './import-plan.ts';
 import type { ImportOptions, LiveRow, Plan } from './import-plan.ts';
 import { lacksHash } from './imported-link.ts';
 import type { Candidate, ImportedLink } from './imported-link.ts';
@@ -28,7 +28,6 @@ export interface UsedCode extends Holder {
 type KnownLink = UsedCode & { readonly link: Link };
 
 const updatedAttributes = [...publicAttributeNames, ...optionNames];
-const flagNames = ['disabled', ...booleanOptionNames] as const;
 
 /** The fields that keep visitors from the destination, by their API names. */
 export const restrictions = new Set([
@@ -56,7 +55,7 @@ export function planExisting(row: Candidate, used: UsedCode, options: ImportOpti
     if (link === undefined || fallback === (row.link ? expiredUrlOf(row.link) : row.removal?.expiredUrl))
       return { status: 'exists', code };
     // The row's expiry is in the past, so the link stays expired.
-    return options.keepEdits === true && removal === 'expired' && row.link !== undefined
+    return options.onConflict === 'update' && removal === 'expired' && row.link !== undefined
       ? planExisting({ ...row, removal: undefined }, used, options, obstacle)
       : conflict(unchanged(['expiredUrl']));
   }
@@ -67,20 +66,20 @@ export function planExisting(row: Candidate, used: UsedCode, options: ImportOpti
   if (options.onConflict !== 'update' || isBlocked || row.link.block !== undefined) return plan;
   const update = planUpdate(row, known, options);
   if (update === undefined) return plan.differences === undefined ? plan : withNotes(plan, kept(plan.differences));
-  const objection = otherLinkReason(row, link, options.keepEdits) ?? obstacle;
+  const objection = otherLinkReason(row, link, keepsEdits(options)) ?? obstacle;
   if (objection !== undefined) return withNotes(plan, plan.message, objection);
   const edit = localEditOf(row, link, removal);
   return edit === undefined ? update : overEdit(update, edit, options);
 }
 
 /** Plans an update of a link that was created, changed or deleted here. */
-function overEdit(update: Plan, { message, takesTotal }: LocalEdit, { keepEdits }: ImportOptions): Plan {
+function overEdit(update: Plan, { message, takesTotal }: LocalEdit, options: ImportOptions): Plan {
   const { code, replace, differences = [] } = update;
   if (replace === undefined) return update;
   const fields = differences.filter((name) => !takesTotal || name !== 'clicks');
   if (takesTotal && fields.length === 0) return { ...update, replace: { ...replace, isEdit: true } };
   const reason = 'editedHere';
-  if (keepEdits !== true) return withNotes({ ...update, reason }, message, update.message);
+  if (!keepsEdits(options)) return withNotes({ ...update, reason }, message, update.message);
   const note = `${message}, so it ${update.status === 'restored' ? 'stays in the trash' : `keeps its ${fields.join(', ')}`}`;
   if (fields.length === differences.length) return { status: 'conflict', code, reason, differences, message: note };
   const { before } = replace;
@@ -89,7 +88,7 @@ function overEdit(update: Plan, { message, takesTotal }: LocalEdit, { keepEdits 
   return withNotes(
     { status: 'updated', code, reason, differences: ['clicks'], replace: { before, after, isEdit: true } },
     note,
-    raisedClicks(importedClicks(before.link), clicks) ?? 'the row changes clicks',
+    'the row changes clicks',
   );
 }
 
@@ -101,10 +100,11 @@ function compared(row: LiveRow, { code, link, removal }: KnownLink, options: Imp
   const expected = { ...updatedLink(row, link, options), creatorId: row.link.creatorId };
   const all = [...visible, ...otherDifferences(expected, link)];
   const isStrict = options.strict === true || options.onConflict === 'update' || removal === 'expired';
-  if (visible.some((name) => isStrict || name === 'url' || lacksRestriction(link, name)))
-    return { status: 'conflict', code, message: unchanged(all), differences: visible };
   // A restriction that was added here needs no attention.
-  const noted = all.filter((name) => !lacksRestriction(row.link, name));
+  const isEdited = !isStrict && localEditOf(row, link, removal) !== undefined;
+  const matters = (name: string): boolean => !isEdited || !lacksRestriction(row.link, name);
+  if (visible.some(matters)) return { status: 'conflict', code, message: unchanged(all), differences: visible };
+  const noted = all.filter(matters);
   return withNotes(
     { status: 'exists', code },
     noted.length > 0 ? unchanged(noted) : undefined,
@@ -133,18 +133,11 @@ function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Pl
     changed.length === 0 ? 'the link leaves the trash unchanged' : `the row changes ${changed.join(', ')}`,
     after.url === link.url ? undefined : `${after.url} replaces ${link.url}`,
     after.creatorId === link.creatorId ? undefined : `the owner ${after.creatorId} replaces ${link.creatorId}`,
-    raisedClicks(importedClicks(link), importedClicks(after)),
     ignoredTotal(row, link),
     remaining.length === 0 ? undefined : kept(remaining),
     after.creatorId === row.link.creatorId ? undefined : `the owner remains ${after.creatorId}`,
     ...(after.disabled === row.link.disabled ? row.warnings : []),
   );
-}
-
-/** An export from which columns were removed looks like a newer file from the former shortener. */
-function raisedClicks(before: number, after: number): string | undefined {
-  if (after <= before) return undefined;
-  return `the imported total rises from ${before} to ${after}, which counts clicks twice if it was exported from this cluster`;
 }
 
 function ignoredTotal({ given }: LiveRow, { resetRevision }: Link): string | undefined {
@@ -168,14 +161,9 @@ export function differencesOf(row: LiveRow, link: Link): readonly string[] {
 /** Completes the row with what only the existing link can show. */
 function describedLink({ link, given }: LiveRow, existing: Link): Link {
   const { passwordHash } = existing;
-  const uncertain = flagNames.filter((name) => given.source?.uncertainFields?.includes(name) === true);
   // A row whose password is unknown is imported as disabled, but also describes a link that has since got a password.
   const hasGotPassword = lacksHash(given) && passwordHash !== undefined;
-  return {
-    ...link,
-    ...(hasGotPassword && { passwordHash, disabled: given.disabled === true || given.blocked === true }),
-    ...Object.fromEntries(uncertain.map((name) => [name, existing[name]])),
-  };
+  return hasGotPassword ? { ...link, passwordHash, disabled: given.disabled === true || given.blocked === true } : link;
 }
 
 function otherDifferences(a: Link, b: Link): readonly string[] {

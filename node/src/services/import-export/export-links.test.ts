@@ -12,17 +12,29 @@ const policy = {
 };
 const fullIndex = { links: async () => ({ links: [], nextCursor: undefined, complete: false }) };
 
-test('the export of one creator is complete even if the search index is not', async () => {
-  const shards = new FakeShards();
-  const service = newImportExportService(fakeDependencies(shards), policy);
-  const codes = Array.from({ length: limits.listMaxLinks + 1 }, (_, i) => `ann-${i}`);
-  const links = [...codes, 'bob-0'].map((code) => ({ code, creatorId: code.slice(0, 3), url: 'https://example.com/' }));
-  while (links.length > 0) await service.import(links.splice(0, 500), { ...options, onConflict: 'skip' });
-  const page = async (query: object) => service.exportMatches(fullIndex, { creatorId: 'ann', ...query }, options);
+test.each([{}, { domain: 'default' }])(
+  'the export of one creator with %j does not need the search index',
+  async (filter) => {
+    const shards = new FakeShards();
+    const service = newImportExportService(fakeDependencies(shards), policy);
+    const codes = Array.from({ length: limits.listMaxLinks + 1 }, (_, i) => `ann-${i}`);
+    const links = [...codes, 'bob-0'].map((code) => ({
+      code,
+      creatorId: code.slice(0, 3),
+      url: 'https://example.com/',
+    }));
+    while (links.length > 0) await service.import(links.splice(0, 500), { ...options, onConflict: 'skip' });
+    const page = async (query: object) =>
+      service.exportMatches(fullIndex, { creatorId: 'ann', ...filter, ...query }, options);
 
-  const first = await page({});
-  const second = await page({ cursor: first.next });
-  expect([...first.entries, ...second.entries].map(({ code }) => code)).toEqual(codes);
-  expect(second.next).toBeUndefined();
-  await expect(page({ tags: ['a'] })).rejects.toThrow('the search index is incomplete');
-});
+    const found: string[] = [];
+    let cursor: string | undefined;
+    do {
+      const { entries, next } = await page({ cursor });
+      found.push(...entries.map(({ code }) => code));
+      cursor = next;
+    } while (cursor !== undefined);
+    expect(found.toSorted()).toEqual(codes.toSorted());
+    await expect(page({ tags: ['a'] })).rejects.toThrow('the search index is incomplete');
+  },
+);

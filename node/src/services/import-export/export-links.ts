@@ -4,7 +4,9 @@
 // to one creator therefore pages through that creator's link list and trash instead.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
+import { defaultDomain, findDomain, splitCode } from '@shortlink/common/domains.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { linkStatuses } from '@shortlink/common/link-status.ts';
 import type { ReadResultOf, RemovedCode } from '../../core/statemachine/reads/reads.ts';
 import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
 import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
@@ -40,6 +42,9 @@ export interface ExportPage {
 /** The number of histories to read at once. Even at their maximum size, they fit in one message between nodes. */
 const historiesPerRead = 50;
 const pageMaxHistoryBytes = 2 * 1024 * 1024;
+const undeletedStatuses = linkStatuses.filter((status) => status !== 'deleted');
+/** Distinguishes the cursors of a filtered list from those of a search. */
+const listPrefix = 'list.';
 
 export async function exportPage(
   dependencies: CreateContext,
@@ -112,28 +117,35 @@ function ownedBy(creatorId: string, { entries, next }: ExportPage): ExportPage {
 }
 
 /**
- * Exports one page of the results of a search. It fails if the search index could omit links. The links of a creator
- * come from the shards' own index, which has no size limit.
+ * Exports one page of the links that match a filter. The shards can select by creator and domain, which also finds the
+ * tombstones that the search index lacks. Any other filter is a search, and fails if the index could omit links.
  */
 export async function exportMatches(
-  dependencies: ServiceDependencies,
+  dependencies: CreateContext,
   search: Pick<SearchService, 'links'>,
-  query: Omit<SearchQuery, 'limit'>,
-  { deadlineMs, ifCreator, onWarning }: SearchOptions,
+  { statuses = undeletedStatuses, ...query }: Omit<SearchQuery, 'limit'>,
+  options: SearchOptions,
 ): Promise<ExportPage> {
   const { shards } = dependencies;
+  const { deadlineMs, ifCreator } = options;
   const reading = { deadlineMs, consistency: 'linearizable' } as const;
-  const { creatorId, cursor = 'links.', ...others } = query;
-  const isListable = cursor.startsWith('links.') && Object.values(others).every((value) => value === undefined);
-  if (creatorId !== undefined && isListable) {
+  const { creatorId = ifCreator, domain: host, cursor = listPrefix, ...others } = query;
+  const domain = host === defaultDomain ? host : host && findDomain(shards.map()?.domains ?? [], host)?.name;
+  const isListable =
+    cursor.startsWith(listPrefix) &&
+    (host === undefined || domain !== undefined) &&
+    undeletedStatuses.every((status) => statuses.includes(status)) &&
+    Object.values(others).every((value) => value === undefined);
+  if (isListable) {
     if ((ifCreator ?? creatorId) !== creatorId) return { entries: [], next: undefined };
-    return ownLinksPage(dependencies, creatorId, cursor, reading);
+    const page = await exportPage(dependencies, cursor.slice(listPrefix.length), { deadlineMs, ifCreator: creatorId });
+    const entries = page.entries
+      .filter(({ code }) => domain === undefined || (splitCode(code).domain ?? defaultDomain) === domain)
+      .filter(({ removal }) => removal === undefined || statuses.includes(removal.reason));
+    return { entries, next: page.next && listPrefix + page.next };
   }
   const read = async (limit: number): Promise<ExportPage> => {
-    const { links, nextCursor, complete, truncated } = await search.links(
-      { ...query, limit },
-      { ...reading, ifCreator, onWarning },
-    );
+    const { links, nextCursor, complete, truncated } = await search.links({ ...query, statuses, limit }, options);
     if (!complete) throw incompleteExport(truncated, 'export without a filter');
     const entries = links.map((link) => ({ code: link.code, link: link.removedAtMs === undefined ? link : undefined }));
     return { entries, next: nextCursor };

@@ -28,7 +28,7 @@ export function newImportExportService(dependencies: FinderDependencies, policy:
   return {
     import: newImportLinks({ ...dependencies, policy }),
     export: async (after, options) => exportPage({ ...dependencies, policy }, after, options),
-    exportMatches: async (search, query, options) => exportMatches(dependencies, search, query, options),
+    exportMatches: async (search, query, options) => exportMatches({ ...dependencies, policy }, search, query, options),
     usedVisits: async (links, options) => usedVisits(dependencies.shards, links, options),
   };
 }

@@ -17,7 +17,7 @@ const other = `${url}other`;
 const passwordHash = `scrypt$14$8$1$${'ab'.repeat(16)}$${'cd'.repeat(32)}`;
 const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
 const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
-const update = { onConflict: 'update' } as const;
+const update = { onConflict: 'update', keepEdits: false } as const;
 const asBob = { actor: { name: 'bob', creatorId: 'bob', owner: 'bob', writeOwner: 'bob' }, ifCreator: 'bob' };
 let shards: FakeShards;
 let links: LinksService;
@@ -55,7 +55,7 @@ describe('a row whose code is in use', () => {
     ['password', { passwordHash }],
     ['forwardQuery', { forwardQuery: true }],
     ['redirectStatus', { redirectStatus: 301 }],
-  ])('is a strict conflict if only the row or only the link has %s', async (name, fields) => {
+  ])('is a conflict if only the row or only the link has %s', async (name, fields) => {
     await all([
       { code: 'a', url, ...fields },
       { code: 'b', url },
@@ -66,27 +66,25 @@ describe('a row whose code is in use', () => {
       { code: 'a', url, ...fields },
     ];
     for (const onConflict of ['skip', 'rename'] as const)
-      expect(await all(rows, { onConflict, strict: true })).toMatchObject([
+      expect(await all(rows, { onConflict })).toMatchObject([
         result('conflict', name),
         result('conflict', name),
         { status: 'exists', message: undefined },
       ]);
   });
 
-  test('stops the import only if the link has another destination or lacks a restriction', async () => {
-    await one({ code: 'a', url, expiresAtMs: 4e12 });
-    const rows = [{}, { expiresAtMs: 5e12 }, { forwardQuery: true }, { maxVisits: 1 }, { code: 'b' }];
-    expect(
-      await all(
-        rows.map((fields) => ({ code: 'a', url, ...fields })),
-        { onConflict: 'fail' },
-      ),
-    ).toMatchObject([
-      { status: 'exists', message: undefined },
-      result('exists', 'expiresAt'),
-      result('exists', 'forwardQuery'),
-      result('conflict', 'maxVisits'),
-    ]);
+  test('accepts a restriction that was added here, unless the import is strict', async () => {
+    const row = { code: 'a', url };
+    await one(row);
+    await changes.limited('a');
+    expect(await one(row)).toMatchObject({ status: 'exists', message: undefined });
+    expect(await one(row, { strict: true })).toMatchObject(result('conflict', 'maxVisits'));
+    expect(await one({ ...row, maxVisits: 2 })).toMatchObject(result('conflict', 'maxVisits'));
+  });
+
+  test('does not take the restriction of an earlier row for an edit', async () => {
+    const rows = [{ maxVisits: 1 }, {}].map((fields) => ({ code: 'a', url, ...fields }));
+    expect(await all(rows)).toMatchObject([{ status: 'created' }, result('conflict', 'maxVisits')]);
   });
 
   test('reports the differences that visitors do not see', async () => {
@@ -234,15 +232,6 @@ describe('an update', () => {
     expect(await get('a')).toEqual(link);
   });
 
-  test('warns in the preview and the report that a higher total may include the clicks counted here', async () => {
-    await one({ ...row, clicks: 7 });
-    for (const dryRun of [true, false])
-      expect(await one({ ...row, clicks: 9 }, { ...update, dryRun })).toMatchObject(
-        result('updated', 'from 7 to 9, which counts clicks twice'),
-      );
-    expect(await one({ ...row, clicks: 7 }, update)).toMatchObject({ message: 'the row changes clicks' });
-  });
-
   test('restores a deleted link in one version, which can be undone', async () => {
     await one({ code: 'a', url, passwordHash });
     const { createRevision, revision } = await get('a');
@@ -305,8 +294,8 @@ describe('an update', () => {
   });
 });
 
-describe('an update that keeps edits', () => {
-  const keep = { ...update, keepEdits: true };
+describe('an update keeps edits by default, so it', () => {
+  const keep = { onConflict: 'update' } as const;
   const row = { code: 'a', url: `${url}new` };
   const edits = {
     ...changes,

@@ -39,7 +39,9 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
       if (link.blocked === true && options.isAdmin !== true)
         return { status: 'invalid', message: 'the link is blocked, so only an administrator can import it' };
       try {
-        return candidateOf(context, link, options) ?? { status: 'skipped', message: 'the link has expired' };
+        return (
+          candidateOf(context, link, options) ?? { status: 'skipped', message: 'the link has expired, and has no code' }
+        );
       } catch (error) {
         const { message, field, reason } = asServiceError(error);
         return { status: 'invalid', message, field, reason };

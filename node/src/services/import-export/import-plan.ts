@@ -9,9 +9,9 @@ import type { Candidate } from './imported-link.ts';
 
 export interface ImportOptions extends WriteOptions, OwnerRestriction {
   readonly onConflict?: 'skip' | 'fail' | 'rename' | 'update' | undefined;
-  /** Whether every difference that visitors would notice is a conflict. An update implies it. */
+  /** Whether a restriction that was added here is a conflict too. An update implies it. */
   readonly strict?: boolean | undefined;
-  /** Whether an update leaves alone the links that were created, changed or deleted here. */
+  /** Whether an update leaves alone the links that were created, changed or deleted here. See `keepsEdits`. */
   readonly keepEdits?: boolean | undefined;
   /** Looks for an equivalent link before a row gets a generated or renamed code. */
   readonly reuse?: boolean | undefined;
@@ -53,6 +53,10 @@ export interface LiveRow extends Candidate {
 
 export function isLive(row: Candidate): row is LiveRow {
   return row.link !== undefined && row.removal === undefined;
+}
+
+export function keepsEdits({ keepEdits = true }: ImportOptions): boolean {
+  return keepEdits;
 }
 
 export function withNotes(plan: Plan, ...notes: readonly (string | undefined)[]): Plan {

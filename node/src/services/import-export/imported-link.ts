@@ -51,7 +51,6 @@ interface RowSource {
   readonly keepsCounts?: boolean | undefined;
   readonly isExport?: boolean | undefined;
   readonly uncertainFields?: readonly string[] | undefined;
-  readonly missingDomain?: string | undefined;
 }
 
 export interface ImportedLink extends ImportedState, LinkOrigin {
@@ -81,14 +80,11 @@ const lostPassword = 'the password is unknown, so the link is disabled; set a pa
 type Caller = Pick<WriteOptions, 'actor'> &
   OwnerRestriction & { readonly isAdmin?: boolean | undefined; readonly defaultCreatorId?: string | undefined };
 
-/**
- * Validates and converts a row. Returns undefined to skip an expired link that lacks a fallback URL or a code. @throws
- * ServiceError invalid
- */
+/** Validates and converts a row. Returns undefined to skip an expired link without a code. @throws ServiceError invalid */
 export function candidateOf(context: CreateContext, row: ImportedLink, caller: Caller): Candidate | undefined {
   const nowMs = context.clock.nowMs();
   const isExpired = row.removalReason === undefined && (row.expiresAtMs ?? Infinity) <= nowMs;
-  if (isExpired && (row.expiredUrl === undefined || row.code === undefined)) return undefined;
+  if (isExpired && row.code === undefined) return undefined;
   if (Math.min(row.createdAtMs ?? 0, row.removedAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
   const { code, domain } = nameOf(context, row);
   const creatorId = row.creatorId ?? caller.defaultCreatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;

@@ -23,11 +23,9 @@ const precisionsMs = [86_400_000, 60_000, 1000];
  * Returns why the row describes another link, which no update may write over this one. Another creation time alone is
  * no such reason, because two clusters can each have created the same link.
  */
-export function otherLinkReason({ given }: LiveRow, link: Link, keepEdits = false): string | undefined {
-  const { isExport, missingDomain, uncertainFields } = given.source ?? {};
+export function otherLinkReason({ given }: LiveRow, link: Link, keepEdits: boolean): string | undefined {
+  const { isExport, uncertainFields } = given.source ?? {};
   const isSame = hasSameCreation(given, link);
-  if (missingDomain !== undefined && !(isSame === true && wasImported(link)))
-    return `the row describes a link on ${missingDomain}, which is not a configured domain`;
   // A spreadsheet may have converted the code of any exported row, unless the client says otherwise.
   const isCodeUncertain = uncertainFields?.includes('code') ?? isExport === true;
   const needsSameCreation = isCodeUncertain || (keepEdits && isExport === true);

@@ -5,6 +5,7 @@
 // of an earlier import is always before the first unused code. It still belongs to the row after it was edited,
 // restricted or removed; otherwise, a repeated import would publish a copy without those changes.
 import { assert, defined } from '@shortlink/common/assert.ts';
+import { importMarks } from '@shortlink/common/import-mark.ts';
 import { publicAttributeNames } from '@shortlink/common/link-attributes.ts';
 import type { Alphabet } from '../../core/statemachine/codes/code-space.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
@@ -181,7 +182,6 @@ export class RowPlanner {
     if (isClaimed || (!isDerived && row.given.source?.isRepeat === true)) obstacle = 'an earlier row has the same code';
     // An unrelated link could have the derived code by chance.
     else if (isDerived && link?.url !== row.link?.url) obstacle = 'give the row this code to replace the destination';
-    else if (this.#isOnRetiredHost(row)) obstacle = 'the row describes a link of a removed domain';
     let plan = planExisting(row, used, this.#options, obstacle);
     if (plan.status === 'restored' && (plan.replace?.after.expiresAtMs ?? Infinity) <= this.#context.clock.nowMs()) {
       const message = 'the link is in the trash, and its expiry has passed; give the row a new or empty expiry';
@@ -192,13 +192,6 @@ export class RowPlanner {
     return plan;
   }
 
-  /** The link of such a row is still stored under its domain, even if another link has the same path and age. */
-  #isOnRetiredHost({ given }: Candidate): boolean {
-    const { retiredHosts = [] } = this.#context.shards.map() ?? {};
-    const missing = given.source?.missingDomain;
-    return missing !== undefined && retiredHosts.some(({ host, domain }) => host === missing || domain === missing);
-  }
-
   /** Anyone can compute an unkeyed code and create its link first. A transferred link looks the same. */
   #mayBeForged(row: LiveRow, { code, link }: UsedCode): boolean {
     const owners = ownersOf(row, this.#options);
@@ -207,7 +200,9 @@ export class RowPlanner {
   }
 
   #create(row: Candidate, code: string, note?: string): Plan {
-    const { link, removal } = row;
+    const { removal } = row;
+    // A later row must not take this row's restrictions for an edit.
+    const link = row.link && { ...row.link, importMark: importMarks.byEditor };
     this.#claims.set(code, { row, holder: { link, removal: removal?.reason, isBlocked: link?.block !== undefined } });
     const status = row.code === undefined || code === row.code ? 'created' : 'renamed';
     return withNotes({ status, code, create: row }, note, ...row.warnings);

@@ -5,7 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 export function incompleteExport(truncated: boolean | undefined, alternative: string): ServiceError {
   return truncated === true
     ? new ServiceError(
-        'unavailable',
+        'preconditionFailed',
         `the cluster has more links than search.maxLinks, so the export could lack some; raise that option, or ${alternative}`,
         { reason: 'indexTruncated' },
       )

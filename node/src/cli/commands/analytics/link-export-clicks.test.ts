@@ -29,7 +29,6 @@ test.each(['export', 'link export-clicks'])(
     for (const name of ['a.ndjson', 'a.jsonl'])
       expect(JSON.parse((await run(name)).text)).toMatchObject({ code: 'sale' });
     expect((await run('a.ndjson', '--format', 'csv')).text).toMatch(/^\uFEFFcode,/);
-    expect((await run('a.xlsx')).err).toContain('use a name that ends in .csv');
   },
 );
 

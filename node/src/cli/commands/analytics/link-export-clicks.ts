@@ -45,7 +45,7 @@ export const linkExportClicks = command({
   },
   run: async ({ flags, given, args, io }) => {
     const { rows, out = '-' } = flags;
-    const format = given.has('format') ? flags.format : formatOfFile(io, out, 'csv');
+    const format = given.has('format') ? flags.format : formatOfFile(out, 'csv');
     const mark = format === 'csv' && out !== '-' && !flags['no-bom'] ? '\uFEFF' : '';
     await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const api = queryClientOf(apiOf(flags), io);

@@ -8,6 +8,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import { linkStatuses } from '@shortlink/common/link-status.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { exportFormats, exportLinks } from '@shortlink/importer/export-links.ts';
 import { queryClientOf } from '../../client/api-client.ts';
@@ -22,6 +23,7 @@ export const exportCommand = command({
   summary: 'Export all links',
   details: [
     'shortlink import reads ndjson, csv and shlink-csv. shlink-csv omits restricted links, such as disabled or password-protected ones, because Shlink would import them as public.',
+    'A filter omits deleted links, unless you pass --status any or --status deleted.',
     'Only ndjson includes history and deleted links. Password hashes are exported only with an admin token.',
     'site and nginx write the redirects of one domain for a static host or for nginx, and omit restricted links. site replaces the subdirectories of an earlier export in --out.',
   ],
@@ -54,11 +56,12 @@ export const exportCommand = command({
       help: 'Timeout for each page, including retries.',
     },
   },
-  run: async ({ flags, io }) => {
+  run: async ({ flags, given, io }) => {
     keepHeapSmall();
     const { out = '-' } = flags;
-    const format = flags.format === 'auto' ? formatOfFile(io, out, 'ndjson') : flags.format;
-    const status = flags.status === 'any' ? [] : [flags.status];
+    const format = flags.format === 'auto' ? formatOfFile(out, 'ndjson') : flags.format;
+    const statuses = flags.status === 'any' ? linkStatuses : [flags.status];
+    const status = given.has('status') ? statuses : [];
     const filter = { tag: flags.tag, creatorId: flags['creator-id'], domain: flags.domain, status };
     const api = queryClientOf(apiOf(flags), io);
     if (format === 'site' && out === '-') throw new CliError('usage', '--format site requires --out DIRECTORY');
@@ -93,12 +96,15 @@ export const exportCommand = command({
   },
 });
 
-/** Returns the format that the extension of a file names, or else `usual`. */
-export function formatOfFile(io: Io, path: string, usual: 'csv' | 'ndjson'): 'csv' | 'ndjson' {
+/** Returns the format that the extension of a file names, or else `usual`. @throws CliError */
+export function formatOfFile(path: string, usual: 'csv' | 'ndjson'): 'csv' | 'ndjson' {
   if (/\.csv$/i.test(path)) return 'csv';
   if (/\.(?:ndjson|jsonl?)$/i.test(path)) return 'ndjson';
   if (/\.(?:xlsx?|ods|tsv)$/i.test(path))
-    io.err(`warning: ${path} will contain ${usual.toUpperCase()}; for a spreadsheet, use a name that ends in .csv`);
+    throw new CliError(
+      'usage',
+      `an export cannot have the format of ${path}; for a spreadsheet, use a name that ends in .csv, or else pass --format`,
+    );
   return usual;
 }
 

@@ -4,16 +4,15 @@ import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { start } from '../../testing/import-fixture.ts';
 
 const url = 'https://example.com/';
-const keep = '--keep-aliases';
 const snapshot = Object.entries({ tt: '/t', t: 'https://go.example.com/tickets', tickets: url })
   .map(([code, long]) => JSON.stringify({ Short: code, Long: long }))
   .join('\n');
 
 test('references and chains of them become aliases, also in a dry run and a repeated import', async () => {
   const { report, get } = await start();
-  expect(await report(snapshot, keep, '--dry-run')).toMatchObject({ created: 3 });
-  expect(await report(snapshot, keep)).toMatchObject({ created: 3 });
-  expect(await report(snapshot, keep, '--strict')).toMatchObject({ exists: 3 });
+  expect(await report(snapshot, '--dry-run')).toMatchObject({ created: 3 });
+  expect(await report(snapshot)).toMatchObject({ created: 3 });
+  expect(await report(snapshot, '--strict')).toMatchObject({ exists: 3 });
   for (const code of ['t', 'tt']) expect((await get(code)).body).toMatchObject({ url: 'alias-of:tickets' });
 });
 
@@ -30,7 +29,7 @@ test('an alias drops no query, domain or restriction, and leads to no unrelated 
     'wrong,/taken,',
     'loop,/loop,',
   ];
-  await report(`code,url,max_visits\n${rows.join('\n')}\n`, keep, '--add-domain=b.example');
+  await report(`code,url,max_visits\n${rows.join('\n')}\n`, '--add-domain=b.example');
   expect(await Promise.all(['part', 'far@b.example', 'once'].map(get))).toMatchObject([
     { body: { url: `${url}#part` } },
     { body: { url } },
@@ -42,16 +41,16 @@ test('an alias drops no query, domain or restriction, and leads to no unrelated 
 test('a link that cannot become an alias is updated as a copy', async () => {
   const { report, get } = await start();
   await report(`code,url\nt,${url}old\nprinted,alias-of:t`);
-  expect(await report(snapshot, keep, '--on-conflict=update')).toMatchObject({ invalid: 0, updated: 1 });
-  expect(JSON.stringify(await report(snapshot, keep, '--on-conflict=update'))).toContain('it is not an alias');
+  expect(await report(snapshot, '--on-conflict=update')).toMatchObject({ invalid: 0, updated: 1 });
+  expect(JSON.stringify(await report(snapshot, '--on-conflict=update'))).toContain('it is not an alias');
   expect((await get('t')).body).toMatchObject({ url });
 });
 
 test('an update turns the copies of an earlier import into aliases, without the options of their target', async () => {
   const { report, get } = await start();
-  await report(snapshot);
+  await report(snapshot, '--keep-aliases=false');
   expect((await get('t')).body).toMatchObject({ url, forwardPath: true });
-  expect(await report(snapshot, keep, '--on-conflict=update', '--keep-edits')).toMatchObject({ updated: 2 });
+  expect(await report(snapshot, '--on-conflict=update')).toMatchObject({ updated: 2 });
   expect((await get('t')).body).toMatchObject({ url: 'alias-of:tickets' });
-  expect(await report(snapshot, keep, '--strict')).toMatchObject({ exists: 3 });
+  expect(await report(snapshot, '--strict')).toMatchObject({ exists: 3 });
 });

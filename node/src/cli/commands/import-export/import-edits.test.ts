@@ -5,7 +5,7 @@ import { start } from '../../testing/import-fixture.ts';
 
 const url = 'https://old.example.com/';
 const update = '--on-conflict=update';
-const keep = [update, '--keep-edits'];
+const overwrite = [update, '--overwrite-edits'];
 const moved = (text: string): string => text.replaceAll(url, 'https://new.example.com/');
 
 async function startWith(...codes: readonly string[]) {
@@ -24,11 +24,11 @@ test.each(['csv', 'ndjson'])('an edited %s export keeps later edits, or lists th
   const file = moved(await exported(format));
   await run(`link update b --url ${url}corrected`);
   await run('link delete c');
-  expect((await importText(file, update, '--dry-run')).out).toMatch(
+  expect((await importText(file, ...overwrite, '--dry-run')).out).toMatch(
     /^.* updated b: .*\n.* restored c: .*\n.* updated a: /,
   );
-  expect(await report(file, ...keep)).toMatchObject({ updated: 1, conflict: 2 });
-  expect(await report(file, ...keep)).toMatchObject({ exists: 1, conflict: 2 });
+  expect(await report(file, update)).toMatchObject({ updated: 1, conflict: 2 });
+  expect(await report(file, update)).toMatchObject({ exists: 1, conflict: 2 });
   expect(await Promise.all(['a', 'b', 'c'].map(get))).toMatchObject([
     { body: { url: moved(`${url}a`) } },
     { body: { url: `${url}corrected` } },
@@ -42,9 +42,9 @@ test("neither an older export nor the former shortener's file undoes an edit mad
   await report(former);
   const file = await exported('csv');
   shards.nowMs++;
-  expect(await report(moved(file), ...keep)).toMatchObject({ updated: 1 });
+  expect(await report(moved(file), update)).toMatchObject({ updated: 1 });
   for (const text of [file, former])
-    expect(await report(text, ...keep)).toMatchObject({ rows: [{ editedHere: true }], conflict: 1 });
+    expect(await report(text, update)).toMatchObject({ rows: [{ editedHere: true }], conflict: 1 });
 });
 
 test.each(['csv', 'ndjson'])('an edited %s export changes the fallback of an expired link', async (format) => {
@@ -52,7 +52,7 @@ test.each(['csv', 'ndjson'])('an edited %s export changes the fallback of an exp
   const expiresAt = new Date(shards.nowMs + 1000).toISOString();
   await request('POST', '/api/v1/links', { body: { code: 'a', url, expiredUrl: `${url}over`, expiresAt } });
   shards.nowMs += 2000;
-  expect(await report(moved(await exported(format)), ...keep)).toMatchObject({ updated: 1 });
+  expect(await report(moved(await exported(format)), update)).toMatchObject({ updated: 1 });
   expect(await exported('csv')).toContain(moved(`${url}over`));
   expect((await get('a')).status).toBe(410);
 });
@@ -65,14 +65,14 @@ test('codes and titles survive their conversion to numbers, and never change ano
     rows: [{ code: '007', message: '"7" in the column "title" was read as the exported "007"' }],
   });
   const withoutOriginals = file.replace(/"\{.*007.*\}"/, '').replaceAll(/\/007,,\r/g, ',,\r');
-  expect(await report(withoutOriginals, update)).toMatchObject({ updated: 0, conflict: 1 });
+  expect(await report(withoutOriginals, ...overwrite)).toMatchObject({ updated: 0, conflict: 1 });
   expect((await get('7')).body).toMatchObject({ url: `${url}7` });
 });
 
 test("the export of a missing domain does not change the default domain's link, even of the same age", async () => {
   const { exported, report } = await startWith('jobs');
   const file = moved(await exported('csv')).replace('jobs,,', 'jobs,old.example,');
-  expect(await report(file, update)).toMatchObject({ updated: 0, conflict: 1 });
+  expect(await report(file, ...overwrite)).toMatchObject({ updated: 0, invalid: 1 });
   expect(await report(file, update, '--domain=default')).toMatchObject({ updated: 1 });
 });
 
@@ -84,14 +84,14 @@ test("a row follows its renamed domain, and does not change the default domain's
   await report(file, '--add-domain=new.example');
   expect((await get('jobs@old.example')).status).toBe(200);
   await run('domain remove old.example');
-  expect(await report(file, update)).toMatchObject({ updated: 0, conflict: 1 });
+  expect(await report(file, ...overwrite)).toMatchObject({ updated: 0, invalid: 1 });
 });
 
 test('a corrected import names the trial links that it leaves on the default domain', async () => {
   const { report } = await startWith('own');
   const file = `short url,url\nbrand.example/a,${url}\nbrand.example/own,${url}`;
   await report(file);
-  expect(await report(moved(file), ...keep, '--add-domain=brand.example')).toMatchObject({
+  expect(await report(moved(file), update, '--add-domain=brand.example')).toMatchObject({
     created: 2,
     rows: [{ code: 'a@brand.example', leftBehind: 'a' }],
     notices: [expect.stringContaining('default domain (1): a;')],
@@ -113,8 +113,8 @@ test.each(['csv', 'ndjson'])(
     const staging = await startWith('other', 'pricing', '2024');
     const { report, get } = await startWith('pricing', '2024');
     const file = moved(await staging.exported(format));
-    expect(await report(file, ...keep)).toMatchObject({ updated: 0, conflict: 2 });
-    expect(await report(file, update)).toMatchObject({ updated: 2, conflict: 0 });
+    expect(await report(file, update)).toMatchObject({ updated: 0, conflict: 2 });
+    expect(await report(file, ...overwrite)).toMatchObject({ updated: 2, conflict: 0 });
     expect((await get('pricing')).body).toMatchObject({ url: moved(`${url}pricing`) });
   },
 );
@@ -123,19 +123,9 @@ test('a code that a spreadsheet may have produced does not update a link of anot
   const file = await (await startWith('007')).exported('csv');
   const { report } = await startWith('other', '7');
   const converted = file.replace(/^007,/m, '7,').replace(/[^,]*,,"\{.*\}"/, ',,');
-  expect(await report(converted, update)).toMatchObject({
+  expect(await report(converted, ...overwrite)).toMatchObject({
     rows: [{ message: expect.stringContaining('another link') }],
   });
-});
-
-test('the export of a missing domain updates the link that it created, unless the domain was removed here', async () => {
-  const file = (await (await startWith('jobs')).exported('csv')).replace('jobs,,', 'jobs,old.example,');
-  const { run, report } = await startWith('a', 'b');
-  await report(file);
-  expect(await report(moved(file), update)).toMatchObject({ updated: 1 });
-  await report(file, '--add-domain=old.example');
-  await run('domain remove old.example');
-  expect(await report(file, update)).toMatchObject({ updated: 0, conflict: 1 });
 });
 
 test('words for true and false are understood in many languages, as are marks and times', async () => {
@@ -153,48 +143,18 @@ test('words for true and false are understood in many languages, as are marks an
     'inactive não',
   ];
   for (const [i, word] of pairs.flatMap((pair) => pair.split(' ')).entries()) {
-    await report(`code,url,disabled\na,${url},${word}`, update);
+    await report(`code,url,disabled\na,${url},${word}`, ...overwrite);
     expect((await get('a')).body, word).toMatchObject({ disabled: i % 2 === 0 });
   }
-});
-
-test.each([
-  ['disabled', 'disabled'],
-  ['banned', 'disabled'],
-  ['has_password', 'disabled'],
-  ['confirm_visit', 'confirmVisit'],
-  ['forward_query', 'forwardQuery'],
-])('an unknown word under %s is reported, and sets %s', async (column, flag) => {
-  const { report, get } = await startWith('a');
-  const file = `code,url,${column}\na,${url},UONGO\nb,${url},UONGO\n`;
-  const message: unknown = expect.stringContaining(`"UONGO" in the column "${column}"`);
-  const rows = [
-    { line: 2, message },
-    { line: 3, message },
-  ];
-  expect(await report(file, update)).toMatchObject({ updated: 1, created: 1, rows });
-  expect(await report(file, update)).toMatchObject({ exists: 2, rows });
-  expect((await get('a')).body).toMatchObject({ [flag]: true });
-  expect((await get('b')).body).toMatchObject({ [flag]: true });
 });
 
 test('an update changes the title of an alias of a blocked link, but not its destination', async () => {
   const { run, report, get } = await startWith('a');
   await run('link create alias-of:a --code b');
   await run('link block a');
-  expect(await report('code,url,title\nb,alias-of:a,Reported\n', update)).toMatchObject({ updated: 1 });
-  expect(await report(`code,url,title\nb,${url},Reported\n`, update)).toMatchObject({ invalid: 1 });
+  expect(await report('code,url,title\nb,alias-of:a,Reported\n', ...overwrite)).toMatchObject({ updated: 1 });
+  expect(await report(`code,url,title\nb,${url},Reported\n`, ...overwrite)).toMatchObject({ invalid: 1 });
   expect((await get('b')).body).toMatchObject({ url: 'alias-of:a', title: 'Reported' });
-});
-
-test('the preview of an update names the links that an unknown word disables', async () => {
-  const { importText } = await startWith('a', 'b');
-  const { out } = await importText(
-    `code,url,disabled\na,${url},phishing\nb,${url},yes\nc,${url},paused`,
-    update,
-    '--dry-run',
-  );
-  expect(out).toContain('a word that is neither true nor false disables existing links (1): a;');
 });
 
 test.each([
@@ -206,18 +166,4 @@ test.each([
     `go.example {\n\tmap {path} {target} {\n\t\t/a ${target}\n\t\t/b ${target}\n\t}\n\tredir {target}\n}\n`,
   );
   expect(result).toMatchObject({ exitCode: 2, [stream]: expect.stringContaining('is a Caddyfile') });
-});
-
-test('a note says which short URL of a Bitly row has its clicks', async () => {
-  const { importText } = await startWith();
-  const file = (clicks: number) =>
-    `Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,go.example.com/launch,${url},${clicks}`;
-  expect((await importText(file(0), '--dry-run')).out).not.toContain('click total');
-  expect((await importText(file(1520))).out).toContain('the custom link starts with 0 clicks');
-});
-
-test.each(['banned', 'inactive'])('an unknown word under %s does not cancel another column', async (column) => {
-  const { report, get } = await startWith('a');
-  await report(`code,url,disabled,${column}\na,${url},true,UONGO\n`, update);
-  expect((await get('a')).body).toMatchObject({ disabled: true });
 });

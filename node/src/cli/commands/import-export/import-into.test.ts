@@ -165,7 +165,8 @@ test('each load gives a one-time link another code', async () => {
 
 describe('compared with an import into a cluster', () => {
   test.for(['skip', 'rename'])('stores the same rows and reports the same results, with %s', async (policy) => {
-    const flags = ['--output', 'json', '--on-conflict', policy];
+    // In a cluster, the records of an alias would take revisions.
+    const flags = ['--output', 'json', '--on-conflict', policy, '--keep-aliases=false'];
     const preview = await load(jsonLines([{ url: `${url}displaced` }]), ...flags, ...fixtureOptions, '--dry-run');
     const [{ code: derived } = {}] = (JSON.parse(preview.out) as { rows: RowReport[] }).rows;
     const filler = Array.from({ length: 1000 }, (_, i) => ({ code: `f${i}`, url, creatorId: `owner-${i % 3}` }));
@@ -178,7 +179,7 @@ describe('compared with an import into a cluster', () => {
     const imported = await cluster.cli('import', input, ...flags, '--exact-owners');
 
     const report = JSON.parse(imported.out) as { rows: RowReport[] };
-    expect(report).toMatchObject({ created: 1020, skipped: 1, invalid: 6 });
+    expect(report).toMatchObject({ created: 1020, skipped: 0, invalid: 7 });
     expect(report).toMatchObject(policy === 'rename' ? { exists: 7, renamed: 4 } : { exists: 4, renamed: 0 });
     expect(report.rows.find(({ message }) => message.includes('displaced'))?.code).not.toBe(derived);
     const { map, rows } = await readTarget();
@@ -301,7 +302,7 @@ describe('the target', () => {
   });
 
   test.for([
-    ['a dry run', `${plainCsv(2)}\nc0,${url}`, ['--dry-run'], 0, 'dry run, nothing was changed: 2 created, 1 conflict'],
+    ['a dry run', `${plainCsv(2)}\nc0,${url}`, ['--dry-run'], 4, 'dry run, nothing was changed: 2 created, 1 conflict'],
     [
       'a conflict',
       `${plainCsv(2)}\nc0,${url}`,

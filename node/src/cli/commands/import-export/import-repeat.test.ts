@@ -17,13 +17,15 @@ test('an update removes the fields of empty cells, but not those of absent colum
   const kept = { title: 'T', expiresAt: '2040-01-01T00:00:00.000Z' };
   await request('POST', '/api/v1/links', { body: { code: 'a', url, password: 'p', maxVisits: 2, ...kept } });
   await request('PATCH', '/api/v1/links/a', { body: { disabled: true } });
-  expect(await report(`code,url,max_visits,password,status\na,${url},,,\n`, update)).toMatchObject({
-    updated: 1,
-    notices: [
-      expect.stringContaining('--keep-edits'),
-      'the file changes these fields of existing links: maxVisits (1)',
-    ],
-  });
+  expect(await report(`code,url,max_visits,password,status\na,${url},,,\n`, update, '--overwrite-edits')).toMatchObject(
+    {
+      updated: 1,
+      notices: [
+        expect.stringContaining('the import overwrites'),
+        'the file changes these fields of existing links: maxVisits (1)',
+      ],
+    },
+  );
   const { body } = await get('a');
   expect(body).toMatchObject({ ...kept, hasPassword: true, disabled: true });
   expect(body).not.toHaveProperty('maxVisits');

@@ -20,7 +20,7 @@ old.test/tea,https://example.com/other,,,,,,,`;
 
 test('imports the valid rows, reports the other rows, and is idempotent', async () => {
   const { importText, report, get, request, exported } = await start();
-  const counts = { created: 3, skipped: 1, invalid: 1, conflict: 1 };
+  const counts = { created: 4, invalid: 1, conflict: 1 };
   expect(await report(csv, '--dry-run')).toMatchObject(counts);
   expect(await exported('ndjson')).toBe('');
 
@@ -29,7 +29,7 @@ test('imports the valid rows, reports the other rows, and is idempotent', async 
   expect(out).toMatch(
     /line 4: created zoo: the password is unknown[^]*line 7: invalid bad: the URL has the scheme[^]*line 8: conflict tea/,
   );
-  expect(out).toContain('old.test is not a configured domain; its links (2) use the default domain');
+  expect(out).toContain('old.test is not a configured domain; its links (3) use the default domain');
   expect((await get('tea')).body).toMatchObject({
     title: '=1+1',
     tags: ['a', 'b'],
@@ -39,7 +39,7 @@ test('imports the valid rows, reports the other rows, and is idempotent', async 
   expect((await get('zoo')).body).toMatchObject({ disabled: true });
 
   const before = await exported('ndjson');
-  expect(await report(csv)).toMatchObject({ ...counts, created: 0, exists: 3 });
+  expect(await report(csv)).toMatchObject({ ...counts, created: 0, exists: 4 });
   expect(await exported('ndjson')).toBe(before);
   expect((await request('GET', '/api/v1/clicks?code=tea')).body).toMatchObject({ total: 7 });
   const ranking = (await request('GET', '/api/v1/links:search?sort=clicks')).body as { links: unknown[] };
@@ -68,7 +68,7 @@ test.each(['ndjson', 'csv'])(
     const [source, target] = [await start(), await start()];
     await source.importText(csv);
     const text = await source.exported(format);
-    expect(await target.report(text)).toMatchObject({ created: 3, invalid: 0 });
+    expect(await target.report(text)).toMatchObject({ created: 4, invalid: 0 });
     expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
   },
 );
@@ -244,19 +244,21 @@ test('each row is imported into the domain of its short URL, even if another row
   expect((await get('kutt@a.example')).status).toBe(200);
 });
 
-test('a golink alias inherits the URL template of its target link', async () => {
+test('a copy of a golink inherits the URL template of its target link', async () => {
   const { report, get } = await start();
   const rows = [
     { Short: 'b', Long: '/bug' },
     { Short: 'bug', Long: `${url}{{with .Path}}show?id={{.}}{{end}}` },
   ];
-  expect(await report(rows.map((row) => JSON.stringify(row)).join('\n'))).toMatchObject({ created: 2 });
+  expect(await report(rows.map((row) => JSON.stringify(row)).join('\n'), '--keep-aliases=false')).toMatchObject({
+    created: 2,
+  });
   for (const code of ['b', 'bug'])
     expect((await get(code)).body).toMatchObject({ url, urlTemplate: `${url}show?id={path}` });
 });
 
 test.each([[], ['--dry-run']])(
-  'aliases get the destination of their target link, and alias loops are rejected (flags: %s)',
+  'copies get the destination of their target link, and loops are rejected (flags: %s)',
   async (...flags) => {
     const { request, report, get } = await start();
     await request('PUT', '/api/v1/domains/go.example', { token: adminToken, body: {} });
@@ -274,7 +276,8 @@ minutes,${url}minutes,7c1e
 leak,https://go.example/minutes,
 broken,https://go.example/missing,
 about,/team,`;
-    const { rows, ...counts } = (await report(text, '--domain', 'go.example', ...flags)) as { rows: RowReport[] };
+    const copying = ['--domain=go.example', '--keep-aliases=false'];
+    const { rows, ...counts } = (await report(text, ...copying, ...flags)) as { rows: RowReport[] };
     expect(counts).toMatchObject({ created: 6, conflict: 1, invalid: 5 });
     expect(Object.fromEntries(rows.map(({ line, message }) => [line, message]))).toMatchObject({
       2: matching(`${url}calendar#week`),
@@ -289,7 +292,7 @@ about,/team,`;
     });
     if (flags.length > 0) return;
     expect((await get('cal@go.example')).body).toMatchObject({ url: `${url}calendar` });
-    expect(await report(text, '--domain', 'go.example')).toMatchObject({ created: 0, exists: 6 });
+    expect(await report(text, ...copying)).toMatchObject({ created: 0, exists: 6 });
   },
 );
 

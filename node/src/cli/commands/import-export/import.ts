@@ -20,7 +20,7 @@ export const importCommand = command({
   summary: 'Import links from another shortener, a spreadsheet or the redirects of a web server',
   details: [
     'Keeps codes, titles, tags, creation dates and click totals. The command is safe to run again, and changes existing links only with --on-conflict update.',
-    'Rows that need attention are reported with their line numbers. The exit code is 2 if a row was invalid, and 4 if --on-conflict fail stopped the import.',
+    'Rows that need attention are reported with their line numbers. The exit code is 2 if a row was invalid or the file is incomplete. It is 4 after a conflict, unless you accept conflicts by passing --on-conflict skip or --keep-edits.',
     'With --into, no cluster is needed: the links are written to an empty object store, from which shortlink cluster rebuild creates one. They are sorted in TMPDIR, and get no history or events.',
   ],
   args: [{ name: 'file', verbatim: true, help: 'the file, or - for standard input' }],
@@ -36,22 +36,27 @@ export const importCommand = command({
       kind: 'enum',
       values: ['skip', 'fail', 'rename', 'update'],
       default: 'skip',
-      help: 'What to do if a code is in use. With update, its link is changed or restored from the trash.',
+      help: 'What to do if a code is in use. With update, its link is changed.',
     },
     'keep-edits': {
       kind: 'bool',
+      default: true,
+      help: 'With --on-conflict update, leave alone the links that were created, changed or deleted here since the export or their last import. Imported click totals are still updated. This is the default.',
+    },
+    'overwrite-edits': {
+      kind: 'bool',
       default: false,
-      help: 'With --on-conflict update, leave alone the links that were created, changed or deleted here since the export or their last import. Imported click totals are still updated.',
+      help: 'With --on-conflict update, also change or restore the links that were created, changed or deleted here.',
     },
     'keep-aliases': {
       kind: 'bool',
-      default: false,
-      help: 'Import a row that leads to another link of the file as an alias, which follows changes to that link, instead of as a copy.',
+      default: true,
+      help: 'Import a row that leads to another link of the file as an alias, which follows changes to that link. --keep-aliases=false imports a copy instead.',
     },
     strict: {
       kind: 'bool',
       default: false,
-      help: 'Report a conflict for any difference that visitors would notice, such as an expiry that the row lacks.',
+      help: 'Also report a conflict for a restriction that was added here, such as an expiry that the row lacks.',
     },
     yes: { kind: 'bool', default: false, help: 'In a terminal, skip the preview and confirmation of an update.' },
     owner: {
@@ -67,7 +72,7 @@ export const importCommand = command({
     domain: {
       kind: 'string',
       unit: 'HOST',
-      help: 'Domain for links whose host is missing or not configured, instead of the default domain.',
+      help: 'Domain for links whose host is missing or not configured, which may be "default". Without it, the import does not merge the links of different hosts.',
     },
     columns: {
       kind: 'list',
@@ -129,7 +134,7 @@ export const importCommand = command({
     'match-owners': {
       kind: 'bool',
       default: false,
-      help: 'Replace owners by the teams, people and API keys that they name. In a terminal, this is the default, except for a creatorId column.',
+      help: 'Replace owners by the teams, people and API keys that they name, even in a creatorId column. For other columns, this is the default.',
     },
     'exact-owners': {
       kind: 'bool',
@@ -175,8 +180,7 @@ export const importCommand = command({
     }
     if (into !== undefined && flags['on-conflict'] === 'update')
       throw new CliError('usage', '--on-conflict update needs a running cluster, and cannot be combined with --into');
-    if (flags['keep-edits'] && flags['on-conflict'] !== 'update')
-      throw new CliError('usage', '--keep-edits requires --on-conflict update');
+    const keepEdits = keepEditsOf(flags, given);
     const importing = {
       path: args.file,
       format: flags.format === 'auto' ? undefined : flags.format,
@@ -193,7 +197,8 @@ export const importCommand = command({
       sheet: flags.sheet,
       baseUrl: flags['base-url'],
       onConflict: flags['on-conflict'],
-      keepEdits: flags['keep-edits'],
+      keepEdits,
+      acceptsConflicts: keepEdits === true || (given.has('on-conflict') && flags['on-conflict'] === 'skip'),
       keepAliases: flags['keep-aliases'],
       strict: flags.strict,
       reuse: flags.reuse,
@@ -204,17 +209,29 @@ export const importCommand = command({
       const { importIntoCluster } = await import('../../client/cluster-import.ts');
       (await import('../../client/small-heap.ts')).keepHeapSmall();
       const api = clientOf(apiOf(flags));
-      const requested = flags['match-owners'] ? 'verified' : 'none';
-      // A script looks its links up by the creator IDs in its file. An update must not take links from the team that
-      // an earlier import has matched.
-      const matching = io.ask === undefined && importing.onConflict !== 'update' ? requested : 'verified';
-      const owners = flags['exact-owners'] ? undefined : new ImportOwners(api, matching, requested);
+      // A script looks its links up by the creator IDs in its file.
+      const idMatching = flags['match-owners'] ? 'verified' : 'none';
+      const owners = flags['exact-owners'] ? undefined : new ImportOwners(api, 'verified', idMatching);
       return importIntoCluster(io, { api, owners, hosts: flags['add-domain'], isConfirmed: flags.yes }, importing);
     }
     const { loadFile } = await import('../../object-store/load-file.ts');
     return loadFile(io, { into, domains: flags['add-domain'], settings: flags.set }, importing);
   },
 });
+
+/** Returns undefined to leave the decision to the node. @throws CliError */
+function keepEditsOf(
+  flags: Readonly<Record<'keep-edits' | 'overwrite-edits', boolean> & Record<'on-conflict', string>>,
+  given: ReadonlySet<string>,
+): boolean | undefined {
+  const keeps = given.has('keep-edits') ? flags['keep-edits'] : undefined;
+  const overwrites = flags['overwrite-edits'];
+  if (keeps === true && overwrites)
+    throw new CliError('usage', '--keep-edits cannot be combined with --overwrite-edits');
+  if ((keeps === true || overwrites) && flags['on-conflict'] !== 'update')
+    throw new CliError('usage', `--${overwrites ? 'overwrite' : 'keep'}-edits requires --on-conflict update`);
+  return overwrites ? false : keeps;
+}
 
 function columnOf(text: string): readonly [string, string] {
   const [, name = '', column] = /^([^=]*)=(.*)$/s.exec(text) ?? [];

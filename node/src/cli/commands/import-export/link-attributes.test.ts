@@ -33,7 +33,7 @@ test.each(['csv', 'ndjson'])('a %s export and its import keep every attribute', 
 test('an import that updates links clears the attributes whose cells are empty', async () => {
   const { report, get } = await startWithLink();
   const file = `code,url,${publicAttributeNames.join()}\nmenu,https://example.com/${','.repeat(publicAttributeNames.length)}`;
-  expect(await report(file, '--on-conflict=update')).toMatchObject({ updated: 1 });
+  expect(await report(file, '--on-conflict=update', '--overwrite-edits')).toMatchObject({ updated: 1 });
   const { body } = await get('menu');
   for (const name of publicAttributeNames) expect(body).not.toHaveProperty(name);
 });

@@ -189,9 +189,9 @@ test.each([
 test('an import and a restore name the aliases that they stop', async () => {
   const { cli, report } = await startWithAliases('a');
   const warning = 'the aliases of menu: a';
-  expect(JSON.stringify(await report(`code,url,disabled\nmenu,${url},true`, '--on-conflict=update'))).toContain(
-    warning,
-  );
+  expect(
+    JSON.stringify(await report(`code,url,disabled\nmenu,${url},true`, '--on-conflict=update', '--overwrite-edits')),
+  ).toContain(warning);
   expect((await cli('link', 'restore', 'menu')).err).toBe('');
   expect((await cli('link', 'restore', 'menu')).err).toContain(warning);
 });
@@ -217,7 +217,7 @@ test('lists, QR codes, statistics and blocks of an alias refer to its target', a
   await cli('domain', 'rename', 'default', 'go.example');
   expect((await cli('link', 'qr', 'a')).err).toContain('menu, whose status is blocked');
   expect((await cli('link', 'stats', 'a')).err).toContain('counted for menu');
-  expect(await report(`code,url\na,${url}`, '--on-conflict=update')).toMatchObject({ invalid: 1 });
+  expect(await report(`code,url\na,${url}`, '--on-conflict=update', '--overwrite-edits')).toMatchObject({ invalid: 1 });
   expect((await cli('link', 'block', 'a')).err).toContain('does not block its target, menu');
 });
 

@@ -83,7 +83,7 @@ test('an expired link keeps its statistics, and status=expired selects it in sea
     total: 1,
   });
   expect((await api.request('GET', '/api/v1/clicks?code=sale')).body).toMatchObject({ total: 3 });
-  expect((await api.request('GET', '/api/v1/links:export?tag=spring')).body).toEqual({ links: [] });
+  expect((await api.request('GET', '/api/v1/links:export?tag=spring&status=active')).body).toEqual({ links: [] });
   expect((await api.request('GET', '/api/v1/links:export?tag=spring&status=expired')).body).toMatchObject({
     links: [{ code: 'sale', removalReason: 'expired', clicks: 3 }],
   });
@@ -98,7 +98,7 @@ test('a member sees only their own links and tags, and a viewer sees all', async
   const own = [expect.objectContaining({ code: 'ann' })];
   expect(await asMember(`${search}?limit=1&creatorId=`)).toEqual({ links: own, complete: true });
   expect(await asMember(`${search}?creatorId=bob`)).toEqual({ links: [], complete: true });
-  expect(await asMember('/api/v1/links:export?creatorId=ann')).toEqual({ links: own });
+  expect(await asMember('/api/v1/links:export?creatorId=ann')).toMatchObject({ links: own });
   expect(await asMember('/api/v1/links:export?creatorId=bob')).toEqual({ links: [] });
   expect(await asMember('/api/v1/tags')).toMatchObject({ tags: ['ann', 'shared'].map((tag) => ({ tag, count: 1 })) });
   expect(await asMember('/api/v1/creators')).toMatchObject({ creators: [{ creatorId: 'ann', count: 1 }] });

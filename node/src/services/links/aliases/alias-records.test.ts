@@ -49,7 +49,7 @@ const ways: Record<string, (fixture: Fixture) => Promise<unknown>> = {
   'a restore': async ({ links }) => links.restore('plain', call),
   'an import': async ({ importLinks }) => importLinks([{ code: 'a', url: alias }], call),
   'an import that updates': async ({ importLinks }) =>
-    importLinks([{ code: 'plain', url: alias }], { ...call, onConflict: 'update' }),
+    importLinks([{ code: 'plain', url: alias }], { ...call, onConflict: 'update', keepEdits: false }),
   'a transaction that creates': async ({ changes }) =>
     changes.change([{ type: 'createLink', link: { code: 'a', url: alias } }], call),
   'a transaction that updates': async ({ changes }) =>
