@@ -55,6 +55,14 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
   {
     step: 'An import does not merge the links of several hosts',
     interfaces: ['http > sent schemas > RowSource > missingDomain > was removed'],
+    histories: [
+      {
+        pattern: /^importFile: shortlink import\(.*\) (?:status: 0 → 2|invalid: |created: )/,
+        after: /removeDomain/,
+        diverges: true,
+        example: 'addDomain; createLink domain=a.example; exportFile; removeDomain; importFile',
+      },
+    ],
   },
   {
     step: "An unknown word in an import's flag column makes its row invalid",
@@ -74,6 +82,33 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
   {
     step: 'An import that leaves links out fails',
     results: { 'import visits.json': { first: { exitCode: 2 }, links: [] } },
+    histories: [
+      {
+        pattern: /^import(?:File|FromStaging): shortlink import\(.*\) status: 0 → 4$/,
+        example: 'createLink; exportFile; blockLink; importFile',
+      },
+    ],
+  },
+  {
+    step: 'An imported row is a conflict if visitors would notice any difference from its link',
+    histories: [
+      {
+        pattern:
+          /^importFile: shortlink import\(.*\) (?:exists: |conflict: |rows\.length: |rows\[\]\.status: "exists" → "conflict")/,
+        after: /importFile mode=(?:skip|rename)/,
+        example: 'createLink; exportFile; setOption; importFile mode=skip',
+      },
+    ],
+  },
+  {
+    step: 'An imported row with a code and a past expiry becomes an expired link',
+    histories: [
+      {
+        pattern: /^importFile: shortlink import\(.*\) (?:skipped: |exists: |conflict: |rows\b)/,
+        after: /how=expire.*; wait/,
+        example: 'createLink; stopLink how=expire; wait; exportFile; importFile',
+      },
+    ],
   },
   {
     step: 'The click total of a Bitly row goes to its custom link',

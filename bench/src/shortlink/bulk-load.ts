@@ -34,7 +34,7 @@ export interface Loaded {
 }
 
 /** With these flags, the command reads its input once instead of copying it to a temporary file. */
-const streamingFlags = ['--format', 'csv', '--encoding', 'utf-8', '--date-order', 'dmy'];
+const streamingFlags = ['--format', 'csv', '--encoding', 'utf-8', '--date-order', 'dmy', '--domain', 'default'];
 const writeLength = 65_536;
 const sampleMs = 100;
 

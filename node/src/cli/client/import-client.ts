@@ -139,8 +139,7 @@ export async function importOnce(
   const summary = await runImport(api, owners?.resolve(batches) ?? batches, {
     ...importing,
     readOptions: importing,
-    // A pipe that is streamed has no size, and cannot be read again.
-    reread: file.size === 0 ? undefined : links,
+    reread: links,
     onBatch,
     signal,
   }).finally(() => {

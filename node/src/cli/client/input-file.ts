@@ -14,12 +14,13 @@ const headMaxBytes = 16 * 1024 * 1024;
 
 export interface InputOptions extends ReadOptions {
   readonly path: string;
+  readonly domain?: string | undefined;
   readonly isReadTwice?: boolean;
 }
 
 /** A pipe is copied to a temporary file, unless the options make all passes but one unnecessary. */
 export async function withInputFile<T>(
-  { path, format, encoding, dateOrder, isReadTwice = false }: InputOptions,
+  { path, format, encoding, dateOrder, domain, isReadTwice = false }: InputOptions,
   signal: AbortSignal | undefined,
   use: (file: ImportFile) => Promise<T>,
 ): Promise<T> {
@@ -32,7 +33,8 @@ export async function withInputFile<T>(
   if (path !== '-' && (await stat(path)).isFile()) return use(await fileAt(path));
   const pipe = path === '-' ? process.stdin : createReadStream(path);
   if (signal !== undefined) addAbortSignal(signal, pipe);
-  if (!isReadTwice && (format === 'csv' || format === 'ndjson') && encoding !== undefined && dateOrder !== undefined) {
+  const isDecided = [encoding, dateOrder, domain].every((option) => option !== undefined);
+  if (!isReadTwice && (format === 'csv' || format === 'ndjson') && isDecided) {
     try {
       return await use({ name, size: 0, read: withRepeatableHead(pipe) });
     } finally {

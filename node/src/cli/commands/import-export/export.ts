@@ -65,6 +65,8 @@ export const exportCommand = command({
     const filter = { tag: flags.tag, creatorId: flags['creator-id'], domain: flags.domain, status };
     const api = queryClientOf(apiOf(flags), io);
     if (format === 'site' && out === '-') throw new CliError('usage', '--format site requires --out DIRECTORY');
+    if (flags.status === 'deleted' && format.endsWith('csv'))
+      throw new CliError('usage', 'a CSV file cannot hold deleted links; export them as ndjson');
     await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (format === 'site' || format === 'nginx') {
       const source = await StaticExport.open(api, filter, io);

@@ -172,6 +172,11 @@ test('an expired link that has lost its fields keeps its code in CSV', async () 
   expect((await target.get('old')).status).toBe(410);
 });
 
+test('an export of deleted links does not succeed with an empty CSV file', async () => {
+  const { cli } = await startWithRemoved();
+  expect((await cli('export', '--status=deleted', '--format=csv')).exitCode).toBe(2);
+});
+
 test("another product's expired link keeps its code", async () => {
   const { report, get } = await startWith();
   const file = `code,url,status,expires\na,${url},expired,2020-01-31\nb,${url},expired,\n`;

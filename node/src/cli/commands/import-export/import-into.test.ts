@@ -368,7 +368,7 @@ test('a pipe with a stated format, encoding and date order is read without a tem
   execFileSync('mkfifo', [input]);
   const notes = 'n'.repeat(60_000);
   const text = ['code,url,other', ...Array.from({ length: 300 }, (_, i) => `c${i},${url},${notes}`)].join('\n');
-  const loading = into('--format=csv', '--encoding=utf-8', '--date-order=dmy', '--ignore=other');
+  const loading = into('--format=csv', '--encoding=utf-8', '--date-order=dmy', '--domain=default', '--ignore=other');
   const whileWriting = async function* () {
     yield text;
     expect(readdirSync(tmpdir())).toEqual([expect.stringContaining('shortlink-load-')]);
