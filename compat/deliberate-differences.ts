@@ -108,6 +108,12 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
         after: /how=expire.*; wait/,
         example: 'createLink; stopLink how=expire; wait; exportFile; importFile',
       },
+      {
+        pattern: /^importFile: shortlink import\(.*\) updated: /,
+        after: /how=expire.*; wait/,
+        diverges: true,
+        example: 'createLink; stopLink how=expire; exportFile; editLink; wait; importFile',
+      },
     ],
   },
   {

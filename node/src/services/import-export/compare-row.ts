@@ -49,16 +49,7 @@ export function planExisting(row: Candidate, used: UsedCode, options: ImportOpti
   const { code, link, removal, isBlocked } = used;
   const conflict = (message: string): Plan => ({ status: 'conflict', code, message });
   if (isForeign(used, options)) return { status: 'conflict', message: 'the code belongs to a link of another owner' };
-  if (!isLive(row)) {
-    if (removal === undefined) return conflict('the row is deleted or expired, but an import never removes a link');
-    const fallback = link && removal === 'expired' ? expiredUrlOf(link) : undefined;
-    if (link === undefined || fallback === (row.link ? expiredUrlOf(row.link) : row.removal?.expiredUrl))
-      return { status: 'exists', code };
-    // The row's expiry is in the past, so the link stays expired.
-    return options.onConflict === 'update' && removal === 'expired' && row.link !== undefined
-      ? planExisting({ ...row, removal: undefined }, used, options, obstacle)
-      : conflict(unchanged(['expiredUrl']));
-  }
+  if (!isLive(row)) return planRemoved(row, used, options, obstacle);
   if (isBlocked && row.link.block === undefined) return conflict('the existing link is blocked, and was not changed');
   if (link === undefined) return conflict('the link was purged or has left the trash, so its code stays reserved');
   const known = { ...used, link };
@@ -70,6 +61,21 @@ export function planExisting(row: Candidate, used: UsedCode, options: ImportOpti
   if (objection !== undefined) return withNotes(plan, plan.message, objection);
   const edit = localEditOf(row, link, removal);
   return edit === undefined ? update : overEdit(update, edit, options);
+}
+
+/** Plans a row that is deleted or expired. */
+function planRemoved(row: Candidate, used: UsedCode, options: ImportOptions, obstacle: string | undefined): Plan {
+  const { code, link, removal } = used;
+  if (removal === undefined)
+    return { status: 'conflict', code, message: 'the row is deleted or expired, but an import never removes a link' };
+  if (options.onConflict === 'update' && removal === 'expired' && row.link !== undefined) {
+    // The row's expiry is in the past, so the link stays expired.
+    const plan = planExisting({ ...row, removal: undefined }, used, options, obstacle);
+    if (plan.status !== 'conflict' || plan.differences !== undefined) return plan;
+  }
+  const fallback = link && removal === 'expired' ? expiredUrlOf(link) : undefined;
+  const isSame = link === undefined || fallback === (row.link ? expiredUrlOf(row.link) : row.removal?.expiredUrl);
+  return isSame ? { status: 'exists', code } : { status: 'conflict', code, message: unchanged(['expiredUrl']) };
 }
 
 /** Plans an update of a link that was created, changed or deleted here. */

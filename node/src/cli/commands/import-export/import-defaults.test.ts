@@ -177,6 +177,28 @@ test('an export of deleted links does not succeed with an empty CSV file', async
   expect((await cli('export', '--status=deleted', '--format=csv')).exitCode).toBe(2);
 });
 
+test('an edited export changes an expired link, which stays expired', async () => {
+  const { exported, report, get } = await startWithRemoved();
+  const file = (await exported('csv')).replace(`ended,brand.example,${url}`, `ended,brand.example,${url}new`);
+  expect(await report(file, update)).toMatchObject({ updated: 1, conflict: 0 });
+  expect(await exported('csv')).toContain(`${url}new`);
+  expect((await get('ended@brand.example')).status).toBe(410);
+});
+
+test.each(['csv', 'ndjson'])('a %s export keeps expired aliases, and the aliases of expired links', async (format) => {
+  const [source, target] = [await startWith(), await startWith()];
+  const expiresAt = new Date(source.shards.nowMs + 500).toISOString();
+  const links = [
+    { code: 'ended', url, expiresAt },
+    { code: 'live', url },
+    { code: 'a', url: 'alias-of:ended' },
+    { code: 'b', url: 'alias-of:live', expiresAt },
+  ];
+  for (const body of links) await source.request('POST', '/api/v1/links', { body });
+  for (const { shards } of [source, target]) shards.nowMs += 1000;
+  expect(await target.report(await source.exported(format))).toMatchObject({ created: 4 });
+});
+
 test("another product's expired link keeps its code", async () => {
   const { report, get } = await startWith();
   const file = `code,url,status,expires\na,${url},expired,2020-01-31\nb,${url},expired,\n`;
