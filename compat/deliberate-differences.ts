@@ -135,4 +135,51 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       'commands > shortlink > scan > --limit > default changed from 1000 to 0',
     ],
   },
+  {
+    step: 'A filter that no link or visit can have is rejected',
+    results: Object.fromEntries(
+      [
+        'links:search?url=example.org',
+        'links:search?tag=a,b',
+        'links:search?domain=unknown.example',
+        'links:export?domain=unknown.example',
+        ...['browser=other', 'rule=other', 'domain=unknown.example'].map(
+          (filter) => `clicks?${filter}&from=2024-03-10&to=2024-03-10`,
+        ),
+      ].map((path) => [`GET ${path}`, { status: 422 }]),
+    ),
+  },
+  {
+    step: 'The trash lists every link that can be restored',
+    interfaces: ['commands > shortlink > link trash > --include-retained > default changed from false to true'],
+  },
+  {
+    step: 'Statistics have the console',
+    interfaces: [
+      'commands > shortlink > link stats > --include-imported > default changed from false to true',
+      'http > read schemas > LinkClicks > total > may now be absent',
+    ],
+  },
+  {
+    step: '`--unused-since` omits new and scheduled links',
+    interfaces: [
+      'commands > shortlink > link search > --omit-new > default changed from false to true',
+      'commands > shortlink > attention list > --view > default changed from "all" to "mine"',
+    ],
+  },
+  {
+    step: 'Links that cannot work are rejected',
+    interfaces: [
+      'charts > shortlink-cluster > values > spec > links > rejectOwnPath > default changed from false to true',
+      'charts > shortlink-cluster > values > spec > redirect > statusWithQuery > default changed from false to true',
+      'options > node > links.rejectOwnPath > default changed from false to true',
+      'options > node > redirect.statusWithQuery > default changed from false to true',
+      'resource > v1alpha1 > spec > links > rejectOwnPath > default changed from false to true',
+      'resource > v1alpha1 > spec > redirect > statusWithQuery > default changed from false to true',
+    ],
+  },
+  {
+    step: 'Every cluster keeps expired links indefinitely',
+    interfaces: ['options > node > links.keepExpiredDays > default changed from none to 0'],
+  },
 ];

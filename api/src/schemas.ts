@@ -81,4 +81,7 @@ export const problem = z
   .meta({ id: 'Problem' });
 
 export const ownerWarnings = z.array(z.string()).optional().describe('Why an owner may not be the intended one.');
-export const filterWarnings = z.array(z.string()).optional().describe('Why a filter value can match nothing.');
+export const filterWarnings = z
+  .array(z.string())
+  .optional()
+  .describe('What to know about the selection, such as that an owner is an address.');

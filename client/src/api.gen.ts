@@ -83,7 +83,7 @@ export interface Methods {
     readonly creatorId?: string | undefined;
     /** Only the links that were removed in this way. */
     readonly reason?: "deleted" | "expired" | undefined;
-    /** Also list the links that expired more than `links.historyDays` ago. */
+    /** Defaults to true. With false, omits the links that expired more than `links.historyDays` ago. */
     readonly includeRetained?: boolean | undefined;
     /** Maximum page size. Any page may be shorter. */
     readonly limit?: number | undefined;
@@ -235,7 +235,7 @@ export interface Methods {
     readonly creatorId?: string | undefined;
     /** Only links of this domain, which may be "default". */
     readonly domain?: string | undefined;
-    /** Only links with this status. May be repeated. By default, all but expired and deleted. */
+    /** Only links with this status. May be repeated. By default, all but deleted. */
     readonly status?: ReadonlyArray<LinkStatus> | undefined;
     /** Only links with exactly this destination. */
     readonly url?: string | undefined;
@@ -243,7 +243,7 @@ export interface Methods {
     readonly disabled?: boolean | undefined;
     /** Only links that have had no visitor since this UTC date or RFC 3339 timestamp. total is then returned only if there is a single page. */
     readonly unusedSince?: string | undefined;
-    /** With unusedSince, omits the links whose unusedWarning would be new or scheduled. */
+    /** With unusedSince, false also returns the links whose unusedWarning is new or scheduled. */
     readonly omitNew?: boolean | undefined;
     /** newest and oldest follow createdAt. clicks lists the most clicked links first, lastClick the most recently clicked, and relevance those whose code is q. */
     readonly sort?: "newest" | "clicks" | "relevance" | "oldest" | "lastClick" | undefined;
@@ -260,7 +260,7 @@ export interface Methods {
   }, options?: CallOptions) => Promise<SearchPage>;
   /** Count links by creator. Members see only themselves. */
   readonly listCreators: (input?: {
-    /** Only links with this status. May be repeated. By default, all but expired and deleted. */
+    /** Only links with this status. May be repeated. By default, all but deleted. */
     readonly status?: ReadonlyArray<LinkStatus> | undefined;
     /** Maximum number of creators. */
     readonly limit?: number | undefined;
@@ -269,7 +269,7 @@ export interface Methods {
   readonly listTags: (input?: {
     /** Only links of this creator. */
     readonly creatorId?: string | undefined;
-    /** Only links with this status. May be repeated. By default, all but expired and deleted. */
+    /** Only links with this status. May be repeated. By default, all but deleted. */
     readonly status?: ReadonlyArray<LinkStatus> | undefined;
     /** Order by the number of links, or by their clicks. */
     readonly sort?: "links" | "clicks" | undefined;
@@ -300,7 +300,7 @@ export interface Methods {
     readonly codes?: ReadonlyArray<string> | undefined;
     /** Only links that have one of these tags now. May be repeated. */
     readonly tags?: ReadonlyArray<string> | undefined;
-    /** Only the links that the creator or the cluster has now. Otherwise, they keep the clicks of deleted and transferred links. */
+    /** Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for the statistics of a creator. */
     readonly currentLinks?: boolean | undefined;
     /** Only visits whose destination had this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
@@ -330,13 +330,13 @@ export interface Methods {
     readonly interval?: "hour" | "day" | undefined;
     /** Also return the clicks of the previous period. */
     readonly includePrevious?: boolean | undefined;
-    /** The previous period is as many days immediately before (the default), the same weekdays one week earlier, or the same dates one month, quarter or year earlier. Whole months that have ended are compared with whole months. */
+    /** The previous period is as many days immediately before, the same weekdays one week earlier, or the same dates one month, quarter or year earlier. A period that is a calendar month, quarter or year defaults to that unit, and any other to days. Whole months that have ended are compared with whole months. */
     readonly previousBy?: "days" | "week" | "month" | "quarter" | "year" | undefined;
     /** Also return this many of the most clicked links of the period. */
     readonly top?: number | undefined;
     /** With code, only visits since the link’s A/B test started at this time. Visits are stored by quarter hour, so in a partial one, those count that arrived while the link had rules. */
     readonly testStart?: string | undefined;
-    /** Add imported click totals to the total of a creator or of all links. Other selections always include them. */
+    /** Defaults to true. With false, the total of all links, or of a creator with currentLinks=false, lacks imported click totals, and needs no search index. */
     readonly includeImported?: boolean | undefined;
     /** Leave out blocked links, as a shared report does. Implies currentLinks. */
     readonly excludeBlocked?: boolean | undefined;
@@ -367,7 +367,7 @@ export interface Methods {
     readonly codes?: ReadonlyArray<string> | undefined;
     /** Only links that have one of these tags now. May be repeated. */
     readonly tags?: ReadonlyArray<string> | undefined;
-    /** Only the links that the creator or the cluster has now. Otherwise, they keep the clicks of deleted and transferred links. */
+    /** Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for the statistics of a creator. */
     readonly currentLinks?: boolean | undefined;
     /** Only visits whose destination had this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
@@ -407,7 +407,7 @@ export interface Methods {
   }, options?: CallOptions) => Promise<ClickImportResult>;
   /** List what needs attention. Lists unknown codes, links that turn visitors away, dead destinations, and visited links that expire within a week. By default, members see only their own links, and no unknown codes. */
   readonly listAttention: (input?: {
-    /** all: every entry that the caller may read (default). mine: the problems and misprints of the links of the caller and their teams, without links that ended as intended or had few visits. fixable: the same for all links that the caller may change. unknownCodes: the codes that browsers requested and that resemble no link, for callers who may change all links. */
+    /** all: every entry that the caller may read. mine: the problems and misprints of the links of the caller and their teams, without links that ended as intended or had few visits. fixable: the same for all links that the caller may change. unknownCodes: the codes that browsers requested and that resemble no link, for callers who may change all links. */
     readonly view?: "all" | "mine" | "fixable" | "unknownCodes" | undefined;
     /** With view=unknownCodes, only this domain, which may be "default". */
     readonly domain?: string | undefined;
@@ -484,7 +484,7 @@ export interface Methods {
     readonly interval?: "hour" | "day" | undefined;
     /** Also return the clicks of the previous period. */
     readonly includePrevious?: boolean | undefined;
-    /** The previous period is as many days immediately before (the default), the same weekdays one week earlier, or the same dates one month, quarter or year earlier. Whole months that have ended are compared with whole months. */
+    /** The previous period is as many days immediately before, the same weekdays one week earlier, or the same dates one month, quarter or year earlier. A period that is a calendar month, quarter or year defaults to that unit, and any other to days. Whole months that have ended are compared with whole months. */
     readonly previousBy?: "days" | "week" | "month" | "quarter" | "year" | undefined;
     /** Also return this many of the most clicked links of the period. */
     readonly top?: number | undefined;
@@ -1229,7 +1229,7 @@ export type AttentionKind = "unknownCode" | "turnedAway" | "deadDestination" | "
 
 export interface AttentionList {
   readonly entries: ReadonlyArray<AttentionEntry>;
-  /** Confirms that parameter. */
+  /** The view of this list. By default, it is mine, or all for a caller who can change no link. */
   readonly view?: string;
   /** How many more entries view=fixable has. Only for callers who may change all links. */
   readonly otherOwners?: number;
@@ -1676,12 +1676,12 @@ export interface ClickCoverage {
 export interface ClickExportPage {
   readonly links?: ReadonlyArray<LinkClicks>;
   readonly combinations?: ReadonlyArray<ClickCombination>;
-  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
-  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
+  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. importsOmitted: the all-time total may lack imported clicks, because the search index is incomplete or disabled. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "importsOmitted" | "topLinksIncomplete">;
   /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
   readonly truncated?: boolean;
   readonly nextCursor?: string;
-  /** Why a filter value can match nothing. */
+  /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;
   /** Why a node holds recent clicks in memory. The rows lack them. */
   readonly clicksHeld?: string;
@@ -1774,9 +1774,9 @@ export interface ClickStats {
   readonly topTags?: ReadonlyArray<ClickShare>;
   /** Which clicks the statistics describe. */
   readonly coverage?: ClickCoverage;
-  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
-  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
-  /** Why a filter value can match nothing. */
+  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. importsOmitted: the all-time total may lack imported clicks, because the search index is incomplete or disabled. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "importsOmitted" | "topLinksIncomplete">;
+  /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
@@ -2161,7 +2161,7 @@ export interface EventPage {
   readonly more: boolean;
   /** Whether unread events may have expired since the given cursor was returned. */
   readonly missed: boolean;
-  /** Why a filter value can match nothing. */
+  /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -2189,7 +2189,7 @@ export interface ExportPage {
   /** The hosts in the short URLs of renamed domains, by domain name. */
   readonly primaryHosts?: Readonly<Record<string, string>>;
   readonly nextCursor?: string;
-  /** Why a filter value can match nothing. */
+  /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -2810,8 +2810,8 @@ export interface LinkClicks {
   readonly scans: number;
   readonly bots: number;
   readonly previews: number;
-  /** All-time clicks, regardless of filters. */
-  readonly total: number;
+  /** All-time clicks. Absent under a filter of visits, such as country. */
+  readonly total?: number;
   /** The first day of the period. */
   readonly from?: string;
   /** The last day of the period. */
@@ -3532,7 +3532,7 @@ export interface SearchPage {
   readonly omitNew?: boolean;
   /** With unusedSince, why links that may be unused were omitted. complete is then false. */
   readonly unusedCaveat?: string;
-  /** Why a filter value can match nothing. */
+  /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -3741,7 +3741,7 @@ export interface SharedReportChanges {
 export interface SharedReportPage {
   readonly reports: ReadonlyArray<SharedReport>;
   readonly nextCursor?: string;
-  /** Why a filter value can match nothing. */
+  /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -3789,9 +3789,9 @@ export interface SharedStats {
   readonly omitted?: ReadonlyArray<ClickShare>;
   /** The most clicked links of the period, if requested. */
   readonly topLinks?: ReadonlyArray<TopLink>;
-  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
-  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "topLinksIncomplete">;
-  /** Why a filter value can match nothing. */
+  /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. importsOmitted: the all-time total may lack imported clicks, because the search index is incomplete or disabled. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
+  readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "importsOmitted" | "topLinksIncomplete">;
+  /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
@@ -3899,7 +3899,7 @@ export interface TagList {
   readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
-  /** Why a filter value can match nothing. */
+  /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;
 }
 

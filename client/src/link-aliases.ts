@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds, lists and transfers the aliases of a link.
+import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { Link, Methods } from './api.gen.ts';
 import { defaultDomain, joinCode, splitCode } from './codes.ts';
 import { aliasedPath, aliasUrl, isAliasUrl } from './link-aliases.gen.ts';
@@ -21,7 +22,10 @@ export async function listAliases(
   options?: { signal: AbortSignal },
 ): Promise<{ readonly links: readonly Link[]; readonly complete: boolean }> {
   const { path, domain = defaultDomain } = splitCode(code);
-  const { links, complete, nextCursor } = await api.searchLinks({ url: aliasUrl(path), domain, limit: 100 }, options);
+  const { links, complete, nextCursor } = await api.searchLinks(
+    { url: aliasUrl(path), domain, status: liveStatuses, limit: 100 },
+    options,
+  );
   return { links, complete: complete && nextCursor === undefined };
 }
 
@@ -31,7 +35,7 @@ export async function remainingAliases(
   codes: ReadonlySet<string>,
   owner: string,
 ): Promise<readonly string[]> {
-  const page = await api.searchLinks({ q: aliasUrl(''), limit: 1000 }).catch(() => undefined);
+  const page = await api.searchLinks({ q: aliasUrl(''), status: liveStatuses, limit: 1000 }).catch(() => undefined);
   const warnings = (page?.links ?? [])
     .filter(({ url, domain }) => isAliasUrl(url) && codes.has(joinCode(aliasedPath(url), domain)))
     .filter(({ code, creatorId }) => creatorId !== owner && !codes.has(code))

@@ -13,6 +13,7 @@ export const caveatTexts = {
   retention: 'the period starts before the oldest day that clicks.keepDays retains',
   linksOmitted:
     'some matching links are not included, because the selection is too large or the search index is incomplete',
+  importsOmitted: 'the all-time total may lack imported clicks, because the search index is incomplete or disabled',
   topLinksIncomplete: 'the top links may lack a link, because not all links could be examined',
 } as const;
 

@@ -96,7 +96,15 @@ async function runQuery({ nodes, program }: QueryTarget, question: Query, i: num
   if ('view' in question) return Promise.all(nodes.map(idsOf));
   const node = nodes[i % nodes.length];
   if (node === undefined) throw new Error('there is no node to query');
-  return 'command' in question ? runCommand(program, node, question.command) : callWhenAvailable(node, question);
+  return 'command' in question ? runCommand(program, node, question.command) : callWhenAvailable(node, spelledOut(question));
+}
+
+/** Adds the parameters that a recorded query left to defaults that have changed since, so that it asks the same. */
+function spelledOut(request: ApiRequest): ApiRequest {
+  const { path } = request;
+  if (path.startsWith('/api/v1/attention?limit=')) return { ...request, path: `${path}&view=all` };
+  if (!path.startsWith('/api/v1/clicks?creatorId=')) return request;
+  return { ...request, path: `${path}&currentLinks=false&includeImported=false` };
 }
 
 /** Status 503 says nothing about the data. A restarted node returns it while it builds its search index, for example. */

@@ -5,7 +5,6 @@ services:
     environment:
       SHORTLINK_LINKS_PUBLIC_URL: ${LINKS_URL:?set LINKS_URL in .env, for example to https://go.example.com}
       SHORTLINK_API_PUBLIC_URL: ${CONSOLE_URL:?set CONSOLE_URL in .env, for example to https://api.example.com}
-      SHORTLINK_LINKS_REJECT_OWN_PATH: 'true'
     # These ports have no TLS, and the node trusts X-Forwarded-For from private addresses.
     ports:
       - 127.0.0.1:${REDIRECT_PORT:-7400}:8080

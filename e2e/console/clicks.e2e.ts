@@ -178,7 +178,7 @@ test('selecting rows filters the screen, its URL, its CSV and its print view', a
   const { name, text } = await downloaded(page, async () => choose(page, 'Export', 'CSV of links'));
   expect(name).toContain('fair');
   expect(text).toMatch(
-    /^\uFEFFcode,.*,allTimeClicksUnfiltered,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,14,.*; country=DE; os=android"\r?\n$/,
+    /^\uFEFFcode,.*,allTimeClicksUnfiltered,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,,.*; country=DE; os=android"\r?\n$/,
   );
 
   await page.emulateMedia({ media: 'print' });

@@ -15,7 +15,7 @@ async function visit(node: TestNode, ...paths: readonly string[]): Promise<void>
 }
 
 async function listed(node: TestNode): Promise<string[]> {
-  const { entries } = await apiOf(node).listAttention({});
+  const { entries } = await apiOf(node).listAttention({ view: 'all' });
   return entries.map(({ visitors, code, fix }) => `${visitors} ${code} ${fix}`);
 }
 
@@ -30,7 +30,7 @@ test('the misses of nodes with and without a replica add up, and survive a shutd
   await Promise.all([storage, gateway].map(async (node) => visit(node, 'menu', 'mneu', 'mneu', 'mneu', 'flyer')));
   await expect.poll(async () => listed(gateway), patience).toEqual(['6 mneu addAlias', '2 flyer edit']);
   await expect
-    .poll(async () => apiOf(gateway).searchLinks({ unusedSince: '2020-01-01' }), patience)
+    .poll(async () => apiOf(gateway).searchLinks({ unusedSince: '2020-01-01', omitNew: false }), patience)
     .toMatchObject({ links: [{ code: 'idle' }], complete: true });
 
   await visit(gateway, 'mneu', 'flyer');

@@ -10,7 +10,7 @@ const site = 'https://example.com';
 const userAgent = 'Mozilla/5.0 (Windows NT 10.0; Win64; x64; rv:120.0) Gecko/20100101 Firefox/120.0';
 
 it('redirects below a path keep their status, their query and the campaign of their rules', async () => {
-  const set = ['links.publicUrl=https://example.org/go', 'redirect.status=301', 'redirect.statusWithQuery=true'];
+  const set = ['links.publicUrl=https://example.org/go', 'redirect.status=301'];
   await using cluster = await TestCluster.start({ nodes: 1, set });
   const node = cluster.node(0);
   const file = join(cluster.data, '_redirects');

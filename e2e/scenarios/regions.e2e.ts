@@ -275,7 +275,7 @@ async function addAttentionEntries(node: TestNode): Promise<void> {
 
 async function expectAttentionEntries(node: TestNode): Promise<void> {
   const listed = async (): Promise<string[]> =>
-    (await apiOf(node).listAttention({})).entries.map(({ visitors, code }) => `${visitors} ${code}`);
+    (await apiOf(node).listAttention({ view: 'all' })).entries.map(({ visitors, code }) => `${visitors} ${code}`);
   await expect.poll(listed, pollOptions).toEqual(['3 misprint', '1 flyer', '0 dead']);
 }
 

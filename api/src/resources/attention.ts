@@ -21,7 +21,7 @@ import { foundLink, lastClickAt } from './search.ts';
 const kind = z.enum(attentionKinds).meta({ id: 'AttentionKind' });
 
 const view = describedEnum<AttentionView>({
-  all: 'every entry that the caller may read (default)',
+  all: 'every entry that the caller may read',
   mine: 'the problems and misprints of the links of the caller and their teams, without links that ended as intended or had few visits',
   fixable: 'the same for all links that the caller may change',
   unknownCodes: 'the codes that browsers requested and that resemble no link, for callers who may change all links',
@@ -98,7 +98,10 @@ export const attentionOperations = {
       schema: z
         .object({
           entries: z.array(entry),
-          view: z.string().optional().describe('Confirms that parameter.'),
+          view: z
+            .string()
+            .optional()
+            .describe('The view of this list. By default, it is mine, or all for a caller who can change no link.'),
           otherOwners: natural
             .optional()
             .describe('How many more entries view=fixable has. Only for callers who may change all links.'),

@@ -62,7 +62,7 @@ export const selection = {
     .boolean()
     .optional()
     .describe(
-      'Only the links that the creator or the cluster has now. Otherwise, they keep the clicks of deleted and transferred links.',
+      'Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for the statistics of a creator.',
     ),
   utmSource: utm('utm_source'),
   utmMedium: utm('utm_medium'),
@@ -110,7 +110,7 @@ export const statsParameters = {
     .enum(['days', 'week', 'month', 'quarter', 'year'])
     .optional()
     .describe(
-      'The previous period is as many days immediately before (the default), the same weekdays one week earlier, or the same dates one month, quarter or year earlier. Whole months that have ended are compared with whole months.',
+      'The previous period is as many days immediately before, the same weekdays one week earlier, or the same dates one month, quarter or year earlier. A period that is a calendar month, quarter or year defaults to that unit, and any other to days. Whole months that have ended are compared with whole months.',
     ),
   top: positive.max(100).optional().describe('Also return this many of the most clicked links of the period.'),
 };
@@ -150,7 +150,7 @@ const linkClicks = z
     scans: natural,
     bots: natural,
     previews: natural,
-    total: natural.describe('All-time clicks, regardless of filters.'),
+    total: natural.optional().describe('All-time clicks. Absent under a filter of visits, such as country.'),
     from: z.string().optional().describe('The first day of the period.'),
     to: z.string().optional().describe('The last day of the period.'),
     timeZone: z.string().optional(),
@@ -205,7 +205,7 @@ export const clickOperations = {
         .boolean()
         .optional()
         .describe(
-          'Add imported click totals to the total of a creator or of all links. Other selections always include them.',
+          'Defaults to true. With false, the total of all links, or of a creator with currentLinks=false, lacks imported click totals, and needs no search index.',
         ),
       excludeBlocked: z
         .boolean()

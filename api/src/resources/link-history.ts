@@ -143,7 +143,7 @@ export const linkHistoryOperations = {
       includeRetained: z
         .boolean()
         .optional()
-        .describe('Also list the links that expired more than `links.historyDays` ago.'),
+        .describe('Defaults to true. With false, omits the links that expired more than `links.historyDays` ago.'),
       limit: pageLimit(1, limits.listMaxLinks),
       cursor,
     },

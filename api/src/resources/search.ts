@@ -35,7 +35,7 @@ const clicks = natural.optional();
 
 const status = boundedArray(linkStatus, linkStatuses.length)
   .optional()
-  .describe('Only links with this status. May be repeated. By default, all but expired and deleted.');
+  .describe('Only links with this status. May be repeated. By default, all but deleted.');
 
 /** The filters that searches and exports share. */
 export const linkFilters = {
@@ -92,7 +92,7 @@ export const searchOperations = {
       omitNew: z
         .boolean()
         .optional()
-        .describe('With unusedSince, omits the links whose unusedWarning would be new or scheduled.'),
+        .describe('With unusedSince, false also returns the links whose unusedWarning is new or scheduled.'),
       sort: z
         .enum(['newest', 'clicks', 'relevance', 'oldest', 'lastClick'])
         .default('newest')

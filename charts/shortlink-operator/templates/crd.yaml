@@ -939,13 +939,13 @@ spec:
                     keepExpiredDays:
                       type: integer
                       format: int32
-                      description: Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. If unset, it is 0, except in some upgraded clusters.
+                      description: Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. Defaults to 0.
                       minimum: 0
                       maximum: 36500
                     rejectOwnPath:
                       type: boolean
                       description: Whether destinations under a `publicUrl` with a path are rejected to prevent redirect loops, instead of causing a warning.
-                      default: false
+                      default: true
                     fetchTitles:
                       type: boolean
                       description: Whether nodes request each destination that is entered in the console, to suggest its title.
@@ -1386,7 +1386,7 @@ spec:
                     statusWithQuery:
                       type: boolean
                       description: Whether `status` and `maxAgeSeconds` also apply to links whose only option is `forwardQuery`, instead of an uncached 302.
-                      default: false
+                      default: true
                     hideScheduledLinks:
                       type: boolean
                       description: Whether a link before its start time looks like an unknown code, instead of showing "Not available yet".
@@ -1430,8 +1430,7 @@ spec:
                       type: integer
                       format: int32
                       description: >-
-                        HTTP status of a redirect. Clients may cache 301 and 308 indefinitely, and then miss updates and
-                        deletions.
+                        HTTP status of a redirect. Clients cache any of them for `maxAgeSeconds`.
                       enum: [301, 302, 303, 307, 308]
                       default: 302
                     serveWithoutQuorum:

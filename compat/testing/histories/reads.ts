@@ -2,6 +2,7 @@
 // Calls every read operation of the API's table, with every link, domain, person, key and webhook of a history.
 import { routes } from '@shortlink/client/api-routes.gen.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import { linkStatuses } from '@shortlink/common/link-status.ts';
 import type { Operation } from '../../../api/src/operation.ts';
 import { operations } from '../../../api/src/resources/all.ts';
 import { root } from './connection.ts';
@@ -12,6 +13,16 @@ import type { World } from './model/world.ts';
 
 /** The responses of these operations depend on the caller. */
 const personal = new Set(['getSession', 'listSessions', 'listPersonalKeys', 'listTeams', 'listSharedReports']);
+
+/** Each read asks for everything, so that it does not depend on the defaults of a release. */
+const widest: Readonly<Record<string, object>> = {
+  searchLinks: { status: linkStatuses },
+  listTags: { status: linkStatuses },
+  listCreators: { status: linkStatuses },
+  listTrash: { includeRetained: true },
+  listAttention: { view: 'all' },
+  getClicks: { currentLinks: false, includeImported: true },
+};
 
 /** The audit log is data, although its operation counts as administration. */
 function isAboutHistory(id: string, { tag }: Operation): boolean {
@@ -82,7 +93,7 @@ export async function readEverything(
     if (operation.method !== 'GET' || !(id in routes) || !isAboutHistory(id, operation)) continue;
     for (const caller of personal.has(id) ? [root, ...callers] : [root]) {
       for (const input of inputsOf(world, operation)) {
-        const result = await connection.call(caller, id as OperationId, input);
+        const result = await connection.call(caller, id as OperationId, { ...widest[id], ...input });
         results.push({
           ...withStableEvents(result),
           subject: [caller.name, ...Object.entries(input).flat()].join(' '),

@@ -7,7 +7,7 @@ import { useQuery } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
 import { FilterPicker } from '../ui/filter-picker.tsx';
 import type { Choice } from '../ui/filter-picker.tsx';
-import { campaignChoices, reportedStatuses } from './campaigns.ts';
+import { campaignChoices } from './campaigns.ts';
 import { periodOf } from './periods.ts';
 
 interface CampaignPickerProps {
@@ -37,9 +37,7 @@ export function useCampaigns(text: string | undefined): Campaigns {
     isOpen ? api.getClicks({ ...periodOf(allTime, Date.now()), currentLinks: true }, options) : undefined,
   );
   const found = useQuery(`${isOpen} ${text}`, async (options) =>
-    isOpen
-      ? api.searchLinks({ q: `utm_campaign ${text}`, status: reportedStatuses, limit: searchedLinksMax }, options)
-      : undefined,
+    isOpen ? api.searchLinks({ q: `utm_campaign ${text}`, limit: searchedLinksMax }, options) : undefined,
   );
   // Showing the faster response first would move the choices under the pointer.
   if (clicked.isLoading) return { choices: [], isLoading: true, note: 'Loading…' };

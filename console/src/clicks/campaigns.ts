@@ -3,9 +3,6 @@
 import type { Api } from '@shortlink/client';
 import { campaignName, utmValuesOf } from '../link/utm.ts';
 
-/** Finished campaigns keep their statistics, so their names, tags and owners can be chosen. */
-export const reportedStatuses: Api.LinkStatus[] = ['active', 'scheduled', 'usedUp', 'disabled', 'blocked', 'expired'];
-
 /** The rows of the breakdown that name no campaign. */
 const remainders = new Set(['', 'none', '(unknown)']);
 

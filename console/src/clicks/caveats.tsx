@@ -76,9 +76,7 @@ export function Warnings({ stats }: Props): VNode {
   const { counting, partial, clicksHeld, caveats = [], warnings } = stats;
   return (
     <>
-      {warnings && (
-        <Notice tone="warn">{t('A filter matches nothing: {causes}.', { causes: warnings.join('; ') })}</Notice>
-      )}
+      {warnings && <Notice tone="warn">Note: {warnings.join('; ')}.</Notice>}
       {!counting && (
         <Notice tone="warn">
           {t('Click counting is off. An administrator can turn it on with the clicks.enabled option.')}
@@ -93,6 +91,11 @@ export function Warnings({ stats }: Props): VNode {
         <Notice tone="warn">{t('Part of the cluster is unavailable, so recent clicks may be missing.')}</Notice>
       )}
       {caveats.includes('linksOmitted') && <Notice tone="warn">{omissionOf(stats)}</Notice>}
+      {caveats.includes('importsOmitted') && (
+        <Notice tone="warn">
+          All time may lack imported clicks, because the search index is incomplete or disabled.
+        </Notice>
+      )}
       {caveats.includes('utcBreakdowns') && (
         <Notice tone="warn" action={<Button onClick={() => setParam('tz', 'UTC')}>{t('Show in UTC')}</Button>}>
           {t(

@@ -22,11 +22,6 @@ export function Change({ stats: { period, previous } }: { readonly stats: Api.Cl
   );
 }
 
-/** All time always includes imported totals, which the API reports separately for an owner or all links. */
-function allTimeOf({ total, importedClicks = 0, coverage }: ShownStats): number {
-  return coverage?.basis === 'history' ? total + importedClicks : total;
-}
-
 export function Figures({ stats }: { readonly stats: ShownStats }): VNode {
   const { importedClicks, period, previous, caveats = [] } = stats;
   const { scans = 0, timeZone } = period;
@@ -62,7 +57,7 @@ export function Figures({ stats }: { readonly stats: ShownStats }): VNode {
       </Figure>
       {!stats.hidesTotals && (
         <Figure label={t('All time')} note={caveats.includes('totalsUnfiltered') ? t('Without filters') : totalNote}>
-          {count(allTimeOf(stats))}
+          {count(stats.total)}
         </Figure>
       )}
     </dl>

@@ -17,7 +17,7 @@ import { Notice } from '../ui/states.tsx';
 import type { BreakdownCard } from './breakdown-cards.tsx';
 import { linkBreakdown, tagBreakdown, utmBreakdowns } from './breakdowns.tsx';
 import { CampaignPicker } from './campaign-picker.tsx';
-import { comparisonHref, reportedStatuses as status } from './campaigns.ts';
+import { comparisonHref } from './campaigns.ts';
 import { comparedIn, comparedMax } from './compared.ts';
 import { Comparison } from './comparison.tsx';
 import { ExportMenu } from './export-menu.tsx';
@@ -33,8 +33,7 @@ const choicesMax = 1000;
 /** Clicks across all links or a selection of them, or a comparison. */
 export function OverviewPage({ user }: { readonly user: Api.Session }): VNode {
   const compared = comparedIn(useStore(route).params);
-  const tags =
-    useQuery('tags', async (options) => api.listTags({ status, limit: choicesMax }, options)).data?.tags ?? [];
+  const tags = useQuery('tags', async (options) => api.listTags({ limit: choicesMax }, options)).data?.tags ?? [];
   const names = tags.map(({ tag }) => tag).toSorted();
   return compared.length > 0 ? <Comparison compared={compared} tags={names} /> : <Overview user={user} tags={names} />;
 }
@@ -44,16 +43,11 @@ function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: r
   const selection = queryOf(chosen);
   const { link, tag, creator } = chosen;
   const isOfLinks = (['link', 'tag', 'domain', ...utmFilters] as const).some((name) => name in chosen);
-  const isOfOwner = !isOfLinks && (creator !== undefined || user.role === 'member');
-  const query = useClicks(selection, async (period, options) => {
-    const load = async (currentLinks?: true) =>
-      api.getClicks({ ...period, ...selection, top: topLinksMax, currentLinks }, options);
-    // After a transfer, an owner's figures agree with each other only if all cover the current links. The owner's own
-    // series is the fallback if there are too many of them, or search is unavailable.
-    const current = isOfOwner ? await load(true).catch(() => undefined) : undefined;
-    return current?.caveats?.includes('linksOmitted') === false ? current : load();
-  });
-  const isCurrent = query.data?.coverage?.basis === 'links';
+  const query = useClicks(selection, async (period, options) =>
+    api.getClicks({ ...period, ...selection, top: topLinksMax }, options),
+  );
+  // An export has the links that the figures cover.
+  const currentLinks = (!isOfLinks && query.data?.coverage?.basis === 'links') || undefined;
   const links = isOfLinks || creator ? 'the matching links' : user.role === 'member' ? 'your links' : 'all links';
   const utmCampaign = chosen.utmCampaign === 'none' ? undefined : chosen.utmCampaign;
   const subject = link === undefined ? { tag, utmCampaign, creatorId: creator } : { code: link };
@@ -68,7 +62,7 @@ function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: r
           />
         )}
         {canEdit() && <ShareButton subject={subject} />}
-        <ExportMenu selection={{ ...selection, currentLinks: (isOfOwner && isCurrent) || undefined }} />
+        <ExportMenu selection={{ ...selection, currentLinks }} />
       </PageHeader>
       {tags.includes(sampleTag) && (
         <Notice tone="warn">
@@ -125,8 +119,7 @@ function cardsOf(stats: Api.ClickStats, chosen: Chosen): readonly BreakdownCard[
 function Selectors({ chosen, tags }: { readonly chosen: Chosen; readonly tags: readonly string[] }): VNode {
   const nameOf = useOwnerNames();
   const creators =
-    useQuery('creators', async (options) => api.listCreators({ status, limit: choicesMax }, options)).data?.creators ??
-    [];
+    useQuery('creators', async (options) => api.listCreators({ limit: choicesMax }, options)).data?.creators ?? [];
   const owners = creators
     .map(({ creatorId }) => creatorId)
     .filter((creatorId) => creatorId !== '')

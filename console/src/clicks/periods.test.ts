@@ -29,8 +29,8 @@ test.each([
   ['days=last-year', 'year'],
   ['days=7&previous=year', 'year'],
   ['days=730&previous=year', undefined],
-  ['days=custom&from=2029-10-01&to=2029-12-31', 'quarter'],
-  ['days=custom&from=2030-02-01&to=2030-02-28', 'month'],
+  ['days=custom&from=2029-10-01&to=2029-12-31&previous=quarter', 'quarter'],
+  ['days=custom&from=2030-02-01&to=2030-02-28', undefined],
   ['days=custom&from=2030-02-01&to=2030-02-20&previous=week', undefined],
 ])('%s is compared by %s, also when it is shared and read later', (query, by) => {
   const params = new URLSearchParams(`${query}&tz=Europe/Berlin`);

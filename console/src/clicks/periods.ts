@@ -111,10 +111,7 @@ export function previousByOf(params: URLSearchParams, period: Period): PreviousB
   const preset = presetOf(params);
   const named = preset === 'custom' ? params.get('previous') : preset.replace('last-', '');
   if (named === 'week' && from === mondayOf(to)) return named;
-  return (['month', 'quarter', 'year'] as const).find((unit) => {
-    const isWhole = preset === 'custom' && startOf[unit](addDays(to, 1)) > to;
-    return from === startOf[unit](to) && (unit === named || isWhole);
-  });
+  return (['month', 'quarter', 'year'] as const).find((unit) => unit === named && from === startOf[unit](to));
 }
 
 export function isYearEarlier({ period, previous }: Pick<Api.ClickStats, 'period' | 'previous'>): boolean {

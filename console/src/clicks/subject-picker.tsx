@@ -8,7 +8,6 @@ import { FilterPicker, matching } from '../ui/filter-picker.tsx';
 import type { Choice } from '../ui/filter-picker.tsx';
 import { reportFailure } from '../ui/toasts.ts';
 import { useCampaigns } from './campaign-picker.tsx';
-import { reportedStatuses } from './campaigns.ts';
 import { subjectKinds } from './compared.ts';
 import type { Subject } from './compared.ts';
 
@@ -27,7 +26,7 @@ export function SubjectPicker({ tags }: { readonly tags: readonly string[] }): V
   const [text, setText] = useState<string>();
   const campaigns = useCampaigns(text);
   const search = async (q: string, options = {}) =>
-    (await api.searchLinks({ q, status: reportedStatuses, limit: choicesPerKind }, options)).links;
+    (await api.searchLinks({ q, limit: choicesPerKind }, options)).links;
   const { data: links = [] } = useQuery(JSON.stringify([text]), async (options) =>
     text === undefined ? [] : search(text, options),
   );

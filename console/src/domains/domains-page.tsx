@@ -8,7 +8,6 @@ import { AddressWarning } from '../addresses/address-warning.tsx';
 import { shownHost } from '../addresses/short-url.ts';
 import { UnknownCodesLink, UnknownCodesPage, useUnknownCodes } from '../attention/unknown-codes-page.tsx';
 import { KubernetesBadge } from '../link/managed.tsx';
-import { listedStatuses } from '../links/find-links.ts';
 import { api } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { canAdminister } from '../state/session.ts';
@@ -31,9 +30,7 @@ const SiteDialog = onDemand(async () => (await import('../domain-site/site-dialo
 
 /** Counts the links of the list that the count leads to. Returns undefined if search is unavailable. */
 async function countLinks(domain: string, options: { signal: AbortSignal }): Promise<number | undefined> {
-  const page = await api
-    .searchLinks({ domain, status: listedStatuses, includeTotal: true, limit: 1 }, options)
-    .catch(() => undefined);
+  const page = await api.searchLinks({ domain, includeTotal: true, limit: 1 }, options).catch(() => undefined);
   return page?.complete ? page.total : undefined;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the filters in the route into searches.
 import type { Api } from '@shortlink/client';
+import { listedStatuses } from '@shortlink/common/link-status.ts';
 import type { ExportFilter } from '@shortlink/importer/export-links.ts';
 import { hasPublicBase, pastedCode } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';
@@ -16,7 +17,6 @@ export const statusLabels = {
   usedUp: 'Used up',
   expired: 'Expired',
 } as const;
-export const listedStatuses = Object.keys(statusLabels) as (keyof typeof statusLabels)[];
 
 /** The server counts no further. */
 export const totalMax = 100_000;
@@ -32,14 +32,12 @@ export function filterOf(params: URLSearchParams, domains: readonly Api.Domain[]
     tag: params.getAll('tag'),
     creatorId: params.get('creator') ?? undefined,
     domain: params.get('domain') ?? undefined,
-    status: chosen.length > 0 ? chosen : listedStatuses,
+    status: chosen,
   };
 }
 
 /** Returns every match. A bulk action must not silently miss links, so an incomplete result is an error. */
-export async function findAll(
-  filter: ExportFilter & Pick<Search, 'unusedSince' | 'omitNew'>,
-): Promise<readonly Api.FoundLink[]> {
+export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>): Promise<readonly Api.FoundLink[]> {
   const links: Api.FoundLink[] = [];
   let cursor: string | undefined;
   do {

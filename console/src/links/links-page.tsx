@@ -45,7 +45,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
   const filter = filterOf(params, domains);
   const sort = (['clicks', 'oldest', 'lastClick'] as const).find((one) => params.has('sort', one)) ?? 'relevance';
   const unusedSince = unusedSinceOf(params);
-  const search = { ...filter, ...(unusedSince && { unusedSince, omitNew: true }) };
+  const search = { ...filter, ...(unusedSince && { unusedSince }) };
   const isSearch = ['q', 'tag', 'creator', 'status', 'unused'].some((name) => params.has(name));
   const key = JSON.stringify(search);
   const query = usePages(`${key} ${sort}`, async (page, options) => ({
@@ -73,7 +73,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
             {!complete && (truncated || !unusedCaveat) && (
               <Notice tone="warn">{truncated ? truncatedText(truncatedAt) : incompleteText}</Notice>
             )}
-            {warnings && <Notice tone="warn">A filter matches nothing: {warnings.join('; ')}.</Notice>}
+            {warnings && <Notice tone="warn">Note: {warnings.join('; ')}.</Notice>}
             {links.length === 0 && <OtherOwnersHint />}
             {links.length > 0 ? (
               <div class="list">

@@ -19,7 +19,7 @@ import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { matching } from '../ui/filter-picker.tsx';
 import { Loaded } from '../ui/states.tsx';
-import { findAll, listedStatuses } from './find-links.ts';
+import { findAll } from './find-links.ts';
 
 interface Change {
   readonly tag: string;
@@ -29,9 +29,7 @@ interface Change {
 export function TagsDialog({ onClose }: { readonly onClose: () => void }): VNode {
   const [text, setText] = useState('');
   const [change, setChange] = useState<Change>();
-  const query = useQuery('tags', async (options) =>
-    allTags(api, { ...editableScope(), status: listedStatuses }, options),
-  );
+  const query = useQuery('tags', async (options) => allTags(api, editableScope(), options));
   const existing = query.data?.tags.map(({ tag }) => tag) ?? [];
   if (change !== undefined) return <ChangeDialog {...change} existing={existing} onClose={onClose} />;
   return (
@@ -143,10 +141,7 @@ async function findTagged(
   signal: AbortSignal,
 ): Promise<{ readonly links: readonly Api.Link[]; readonly reports: readonly Api.SharedReport[] }> {
   const scope = editableScope();
-  const [links, reports] = await Promise.all([
-    findAll({ ...scope, tag: [tag], status: listedStatuses }),
-    allReports({ tag }, { signal }),
-  ]);
+  const [links, reports] = await Promise.all([findAll({ ...scope, tag: [tag] }), allReports({ tag }, { signal })]);
   return {
     links: links.filter(isEditable),
     reports: reports.filter(({ creatorId }) => (scope.creatorId ?? creatorId) === creatorId),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { VNode } from 'preact';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
 import { newLinkOf } from '../link/draft.ts';
@@ -24,7 +25,7 @@ interface OfferProps {
 export function ReuseOffer({ links, domain }: OfferProps): VNode | null {
   const { creatorId = 'anonymous' } = useStore(session).user ?? {};
   const wanted = onlyLink(links);
-  const query = { url: wanted?.url, creatorId, domain, disabled: false, limit: 20 };
+  const query = { url: wanted?.url, creatorId, domain, status: liveStatuses, disabled: false, limit: 20 };
   const { data, isLoading, error } = useQuery(JSON.stringify(query), async (options) => {
     if (query.url === undefined) return undefined;
     await new Promise((resolve) => setTimeout(resolve, debounceMs));

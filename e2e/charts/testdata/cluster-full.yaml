@@ -235,7 +235,7 @@ spec:
       - go.example.com
       - links.example.com:8443
     publicUrl: https://go.example.com
-    rejectOwnPath: true
+    rejectOwnPath: false
     reuseDeadCodes: true
     schemes:
       - https
@@ -349,7 +349,7 @@ spec:
     organization: Example Inc.
     serveWithoutQuorum: true
     status: 307
-    statusWithQuery: true
+    statusWithQuery: false
     texts: de.continue=Los
     threads: 2
     trustedProxies:

@@ -24,8 +24,8 @@ export const linkOptions = {
   'links.rejectOwnPath': {
     field: 'spec.links.rejectOwnPath',
     kind: 'bool',
-    default: false,
-    help: 'If links.publicUrl has a path, reject destinations under it to prevent redirect loops. Otherwise, they cause a warning.',
+    default: true,
+    help: 'If links.publicUrl has a path, reject destinations under it to prevent redirect loops. With false, they cause a warning.',
   },
   'links.ownHosts': {
     field: 'spec.links.ownHosts',
@@ -74,9 +74,8 @@ export const linkOptions = {
     min: 0,
     max: 36_500,
     unit: 'days',
-    help:
-      'How long an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely. The ' +
-      'default is 0, except in some upgraded clusters.',
+    default: 0,
+    help: 'How long an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it indefinitely.',
   },
   'links.schemes': {
     field: 'spec.links.schemes',

@@ -31,13 +31,13 @@ export const redirectOptions = {
     kind: 'enum',
     values: [301, 302, 303, 307, 308],
     default: 302,
-    help: 'HTTP status code for redirects. Clients may cache 301 and 308 indefinitely and miss later changes to the link.',
+    help: 'HTTP status code for redirects. Clients cache any of them for redirect.maxAgeSeconds.',
   },
   'redirect.statusWithQuery': {
     field: 'spec.redirect.statusWithQuery',
     kind: 'bool',
-    default: false,
-    help: 'Apply redirect.status and redirect.maxAgeSeconds to links whose only option is forwardQuery, instead of an uncached 302.',
+    default: true,
+    help: 'Apply redirect.status and redirect.maxAgeSeconds to links whose only option is forwardQuery. With false, they get an uncached 302.',
   },
   'redirect.maxAgeSeconds': {
     field: 'spec.redirect.maxAgeSeconds',

@@ -57,7 +57,7 @@ async function expiredLinks(client = admin): Promise<readonly Api.FoundLink[]> {
   return (await client.searchLinks({ status: ['expired'] })).links.toSorted((a, b) => a.code.localeCompare(b.code));
 }
 
-async function runJanitor(keepExpiredDays?: number): Promise<void> {
+async function runJanitor(keepExpiredDays = 0): Promise<void> {
   const retention = retentionOf({ historyDays: 30, keepExpiredDays });
   const tools = { ...fakeDependencies(api.shards), timers: new ManualClock(), retention, onError: () => expect.fail() };
   await new ExpiryJanitor(tools).round();
@@ -73,10 +73,12 @@ describe('a link that expired before the history period', () => {
     api.shards.nowMs += 32 * dayMs;
   });
 
-  it('is absent from reads, lists, the trash and the default search, but is found by its status', async () => {
+  it('is absent from reads and lists, but is in the trash and in searches', async () => {
     await expect(admin.getLink({ code: 'sale' })).rejects.toMatchObject({ status: 410 });
-    const pages = [await admin.listLinks({ creatorId: 'ann' }), await admin.listTrash({}), await admin.searchLinks({})];
+    const pages = [await admin.listLinks({ creatorId: 'ann' }), await admin.listTrash({ includeRetained: false })];
     expect(pages.flatMap(({ links }) => links)).toEqual([]);
+    for (const { links } of [await admin.listTrash({}), await admin.searchLinks({})])
+      expect(links).toMatchObject([{ code: 'sale' }]);
     const [found] = await expiredLinks(await member('ann'));
     expect(found).toMatchObject({ code: 'sale', tags: ['spring'] });
     expect(found).not.toHaveProperty('keptUntil');
@@ -167,7 +169,7 @@ describe.each<Api.ImportedLink>([
 it.each([
   { isNew: true, days: undefined, kept: ['fallback', 'plain'] },
   { isNew: true, days: 20, kept: ['fallback'] },
-  { isNew: false, days: undefined, kept: ['fallback'] },
+  { isNew: false, days: undefined, kept: ['fallback', 'plain'] },
   { isNew: false, days: 40, kept: ['fallback', 'plain'] },
   { isNew: false, days: 0, kept: ['fallback', 'plain'] },
 ])(
@@ -195,7 +197,7 @@ it('after an upgrade, recovers the expired links that have a history or still re
   await runJanitor();
   expect(await expiredLinks()).toMatchObject([
     { code: 'ancient', creatorId: 'unowned', expiredUrl },
-    { code: 'recent', creatorId: 'ann', keptUntil: expect.stringContaining(inDays(30).slice(0, 10)) as string },
+    { code: 'recent', creatorId: 'ann' },
   ]);
   expect((await run('link transfer --from unowned --to bob')).out).toBe('transferred 1 link to bob');
   api.shards.calls.length = 0;
@@ -246,9 +248,9 @@ it('lists the deleted links of the trash without the expired ones, across pages'
   expect((await admin.listTrash({ reason: 'expired' })).links).toMatchObject([{ code: 'b-over' }, { code: 'a-over' }]);
 });
 
-it('reports how long expired links are kept', async () => {
+it('expired links are kept indefinitely by default, in an upgraded cluster too', async () => {
   const ann = await member('ann');
   expect(await ann.getExpiryPolicy()).toEqual({});
   api.shards.keepsExpiredLinks = false;
-  expect(await ann.getExpiryPolicy()).toEqual({ keepDays: 30 });
+  expect(await ann.getExpiryPolicy()).toEqual({});
 });

@@ -20,8 +20,10 @@ function valuesOfSpec(spec: object): Readonly<Record<string, unknown>> {
 }
 
 describe('node options', () => {
-  test('the minimal object sets only the object store options, and the defaults that differ from the nodes’', () => {
+  test('the minimal object sets only the object store options, and those whose default has changed, and the defaults that differ from the nodes’', () => {
     expect(valuesOf(readFixture(root, 'minimal.yaml'))).toEqual({
+      'links.rejectOwnPath': true,
+      'redirect.statusWithQuery': true,
       'objectStore.url': 's3://bucket/prefix',
       'objectStore.endpoint': 'http://s3.example.com:7070',
       'objectStore.region': 'eu-central-1',

@@ -20,6 +20,15 @@ const pathStyles: Readonly<Record<string, string>> = { Auto: 'auto', Always: 'tr
 export const nodeDefaults: Readonly<Partial<Record<string, unknown>>> = { 'spec.shutdown.lameDuck': '2s' };
 
 /**
+ * The options whose default has changed on the nodes, with the former one. Existing resources store that value, and their
+ * pods may run a release that still has it, so these options are always passed. `podHash` ignores the former default.
+ */
+export const formerDefaults: Readonly<Record<string, NodeOptionValue>> = {
+  'links.rejectOwnPath': false,
+  'redirect.statusWithQuery': false,
+};
+
+/**
  * Converts a ShortLinkCluster's fields to node options, keyed by dotted name and ordered as in `nodeOptions`. Default
  * values are omitted, so that setting a field to its default does not change the nodes' configuration.
  */
@@ -27,7 +36,7 @@ export function nodeOptionValues(cluster: ShortLinkCluster): Readonly<Record<str
   const values: Record<string, NodeOptionValue> = {};
   for (const [path, option] of Object.entries(nodeOptions)) {
     const value = toOptionValue(option, valueAt(cluster, path));
-    const fallback = toOptionValue(option, nodeDefaults[path] ?? schemaAt(path).default);
+    const fallback = option in formerDefaults ? undefined : toOptionValue(option, nodeDefaults[path] ?? schemaAt(path).default);
     if (value !== undefined && JSON.stringify(value) !== JSON.stringify(fallback)) values[option] = value;
   }
   return values;

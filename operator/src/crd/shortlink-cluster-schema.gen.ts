@@ -653,7 +653,7 @@ export const shortLinkClusterSchema: Schema = {
             },
             "rejectOwnPath": {
               "type": "boolean",
-              "default": false
+              "default": true
             },
             "fetchTitles": {
               "type": "boolean",
@@ -1088,7 +1088,7 @@ export const shortLinkClusterSchema: Schema = {
             },
             "statusWithQuery": {
               "type": "boolean",
-              "default": false
+              "default": true
             },
             "hideScheduledLinks": {
               "type": "boolean",

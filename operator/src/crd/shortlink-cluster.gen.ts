@@ -547,7 +547,7 @@ export interface LinksSpec {
   readonly historyDays: number;
   /**
    * Number of days for which an expired link without expiredUrl keeps its fields, tags and clicks. 0 keeps it
-   * indefinitely. If unset, it is 0, except in some upgraded clusters.
+   * indefinitely. Defaults to 0.
    */
   readonly keepExpiredDays?: number;
   /**
@@ -763,7 +763,7 @@ export interface RedirectSpec {
    * countries are unknown.
    */
   readonly countryDatabase?: RedirectCountryDatabaseSpec;
-  /** HTTP status of a redirect. Clients may cache 301 and 308 indefinitely, and then miss updates and deletions. */
+  /** HTTP status of a redirect. Clients cache any of them for `maxAgeSeconds`. */
   readonly status: 301 | 302 | 303 | 307 | 308;
   /**
    * If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service

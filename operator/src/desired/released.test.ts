@@ -26,7 +26,7 @@ describe('a cluster of release 0.10', () => {
     ['minimal', { tls: { api: 'Required' } }, '136142fc7fb25b96'],
     ['minimal', { tls: { mode: 'Disabled' } }, '432642bb0681889d'],
     ['minimal', { objectStore: { url: 'gs://bucket/prefix' } }, 'd6be17e3fd914ebb'],
-    ['minimal', { redirect: { serveWithoutQuorum: true } }, 'f59098e89588b23a'],
+    ['minimal', { redirect: { serveWithoutQuorum: true, statusWithQuery: false } }, 'f59098e89588b23a'],
     ['minimal', { podTemplate: { spec: { dnsConfig: null } } }, 'd3f21f206151fb01'],
     [
       'minimal',
@@ -44,6 +44,10 @@ describe('a cluster of release 0.10', () => {
   it.each(['minimal', 'full'])('with the %s fixture keeps its node.yaml', (name) => {
     const recorded = releasedObjects(name).find(({ kind }) => kind === 'ConfigMap');
     expect(recorded).toHaveProperty('data', configMap(inputOf(name), formedFacts).data);
+  });
+
+  it('passes the former default that it stores, which its nodes would otherwise lose after an upgrade', () => {
+    expect(optionVariables(inputOf('minimal').pod)).toContainEqual({ name: 'SHORTLINK_LINKS_REJECT_OWN_PATH', value: 'false' });
   });
 
   it('gets a new option as an environment variable, which its nodes ignore', () => {

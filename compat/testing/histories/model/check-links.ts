@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Visits every short URL that was ever shown, and checks the guarantee about printed links.
+import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { Api } from '@shortlink/client';
 import { foreignLink } from './check-access.ts';
 import { domainOf, hostsOf, identityOf, pathOf } from './links.ts';
@@ -51,7 +52,7 @@ export function print(world: World, code: string, url: string | undefined): void
 }
 
 async function printShownUrls(world: World): Promise<void> {
-  const { links } = await world.connection.asRoot('searchLinks', { limit: 100 });
+  const { links } = await world.connection.asRoot('searchLinks', { status: liveStatuses, limit: 100 });
   for (const { code, shortUrl } of links.toSorted((a, b) => a.code.localeCompare(b.code))) {
     print(world, code, shortUrl);
     const domain = world.links.domains.find(({ name }) => name === domainOf(code));

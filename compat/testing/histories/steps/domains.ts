@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps that change domains and their hosts. Few hosts are used, so that they collide often.
+import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/common/domains.ts';
 import { domainOf, hostsOf } from '../model/links.ts';
@@ -111,7 +112,7 @@ async function renameDomain(turn: Turn): Promise<void> {
     'shortlink domain rename': [name, host],
   });
   assign(turn, name, [host]);
-  const { links } = await turn.connection.asRoot('searchLinks', { domain: name });
+  const { links } = await turn.connection.asRoot('searchLinks', { domain: name, status: liveStatuses });
   for (const { shortUrl } of links)
     turn.world.require(String(shortUrl).includes(`//${host}/`), `${shortUrl} does not show the new host ${host}`);
   for (const report of turn.world.people.credentials.filter(({ domain, seen }) => domain !== undefined && seen)) {

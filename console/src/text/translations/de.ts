@@ -135,7 +135,6 @@ export const de = {
     'In diesen Zahlen fehlen möglicherweise Links, weil es zu viele Treffer gibt oder der Suchindex unvollständig ist.',
   'These figures leave out the clicks that were recorded without the filtered detail.':
     'In diesen Zahlen fehlen die Klicks, die ohne die gefilterte Angabe erfasst wurden.',
-  'A filter matches nothing: {causes}.': 'Ein Filter liefert keine Treffer: {causes}.',
   'Click counting is off. An administrator can turn it on with the clicks.enabled option.':
     'Die Klickzählung ist ausgeschaltet. Ein Administrator kann sie mit der Option clicks.enabled einschalten.',
   'Part of the cluster is unavailable, so recent clicks may be missing.':

@@ -135,7 +135,6 @@ export const es: Translation = {
     'Estas cifras pueden omitir enlaces, porque coinciden demasiados o el índice de búsqueda está incompleto.',
   'These figures leave out the clicks that were recorded without the filtered detail.':
     'Estas cifras omiten los clics que se registraron sin el dato filtrado.',
-  'A filter matches nothing: {causes}.': 'Un filtro no tiene resultados: {causes}.',
   'Click counting is off. An administrator can turn it on with the clicks.enabled option.':
     'El recuento de clics está desactivado. Un administrador puede activarlo con la opción clicks.enabled.',
   'Part of the cluster is unavailable, so recent clicks may be missing.':

@@ -137,7 +137,6 @@ export const fr: Translation = {
     'Ces chiffres peuvent omettre des liens, car ils sont trop nombreux ou l’index de recherche est incomplet.',
   'These figures leave out the clicks that were recorded without the filtered detail.':
     'Ces chiffres omettent les clics enregistrés sans l’information filtrée.',
-  'A filter matches nothing: {causes}.': 'Un filtre ne donne aucun résultat\u00A0: {causes}.',
   'Click counting is off. An administrator can turn it on with the clicks.enabled option.':
     'Le comptage des clics est désactivé. Un administrateur peut l’activer avec l’option clicks.enabled.',
   'Part of the cluster is unavailable, so recent clicks may be missing.':

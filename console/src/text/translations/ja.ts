@@ -135,7 +135,6 @@ export const ja: Translation = {
     '該当するリンクが多すぎるか、検索インデックスが不完全なため、一部のリンクが含まれていない可能性があります。',
   'These figures leave out the clicks that were recorded without the filtered detail.':
     'フィルターの項目が記録されていないクリックは、この数値に含まれていません。',
-  'A filter matches nothing: {causes}.': 'フィルターに一致するものがありません：{causes}。',
   'Click counting is off. An administrator can turn it on with the clicks.enabled option.':
     'クリックの計測は無効です。管理者は clicks.enabled オプションで有効にできます。',
   'Part of the cluster is unavailable, so recent clicks may be missing.':

@@ -135,7 +135,6 @@ export const pt: Translation = {
     'Estes números podem omitir links, porque há resultados demais ou o índice de pesquisa está incompleto.',
   'These figures leave out the clicks that were recorded without the filtered detail.':
     'Estes números omitem os cliques registrados sem o dado filtrado.',
-  'A filter matches nothing: {causes}.': 'Um filtro não tem resultados: {causes}.',
   'Click counting is off. An administrator can turn it on with the clicks.enabled option.':
     'A contagem de cliques está desativada. Um administrador pode ativá-la com a opção clicks.enabled.',
   'Part of the cluster is unavailable, so recent clicks may be missing.':

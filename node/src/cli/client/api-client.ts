@@ -22,6 +22,8 @@ import type { Failure } from './call-with-failover.ts';
 import { networkFailure } from './network-failure.ts';
 import { withRequestId } from './request-id.ts';
 import { withRetryAdvice } from './retry-advice.ts';
+import { awaitWhole } from './whole-results.ts';
+import type { Completeness } from './whole-results.ts';
 
 export interface Api {
   /** Base URLs of nodes of one cluster, in failover order. */
@@ -63,11 +65,12 @@ export function clientOf(api: Api): Methods {
   return apiMethods(async (request) => sendRequest(api, request));
 }
 
-/** Like `clientOf`, but prints the warnings about a query's filters, once for all of its pages. */
+/** Like `clientOf`, but waits for the search index, and prints the warnings of a query once for all of its pages. */
 export function queryClientOf(api: Api, io: Io): Methods {
   const printed = new Set<string>();
   return apiMethods(async (request) => {
-    const body = await sendRequest(api, request);
+    const send = async (): Promise<Completeness> => (await sendRequest(api, request)) as Completeness;
+    const body: unknown = await (request.method === 'GET' ? awaitWhole(send, api.timeoutMs) : send());
     const all = isRecord(body) && Array.isArray(body['warnings']) ? body['warnings'].map(String) : [];
     printWarnings(io, { warnings: all.filter((warning) => !printed.has(warning)) });
     for (const warning of all) printed.add(warning);

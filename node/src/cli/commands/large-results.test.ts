@@ -19,13 +19,13 @@ async function start() {
   return { api, run: async (command: string) => runCli(command.split(' '), environment) };
 }
 
-test('link stats adds imported totals only with --include-imported', async () => {
+test('link stats adds imported totals unless --include-imported=false', async () => {
   const { api, run } = await start();
   const links = [{ code: 'a', url: 'https://example.com/', clicks: 70 }];
   await api.request('POST', '/api/v1/links:import', { token: adminToken, body: { links } });
-  expect(JSON.parse((await run('link stats --output json')).out)).toMatchObject({ total: 0 });
-  expect(JSON.parse((await run('link stats --output json --include-imported')).out)).toMatchObject({ total: 70 });
-  expect((await run('link stats --include-imported')).err).toContain('includes 70 imported clicks');
+  expect(JSON.parse((await run('link stats --output json --include-imported=false')).out)).toMatchObject({ total: 0 });
+  expect(JSON.parse((await run('link stats --output json')).out)).toMatchObject({ total: 70 });
+  expect((await run('link stats')).err).toContain('includes 70 imported clicks');
 });
 
 test('a truncated search says which links it may lack', async () => {

@@ -75,7 +75,7 @@ export async function startAttention() {
         );
       await recorder.flush();
     },
-    listed: async (client = api, view?: AttentionView): Promise<string[]> =>
+    listed: async (client = api, view: AttentionView = 'all'): Promise<string[]> =>
       (await client.listAttention({ view })).entries.map(({ visitors: count, code, fix }) => `${count} ${code} ${fix}`),
     serviceWith: (changed: Partial<AttentionContext['settings']>): AttentionService =>
       new AttentionService({

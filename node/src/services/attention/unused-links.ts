@@ -23,7 +23,7 @@ import { utcDayOf } from './storage/attention-records.ts';
 import { readTurnedAway } from './turned-away.ts';
 
 export interface UnusedQuery extends SearchQuery {
-  /** Omits the links that have the warning `new` or `scheduled`. */
+  /** Unless this is false, the result omits the links that would have the warning `new` or `scheduled`. */
   readonly omitNew?: boolean | undefined;
 }
 
@@ -44,7 +44,7 @@ const undatedCaveat =
 /** @throws ServiceError */
 export async function unusedLinks(
   context: AttentionContext,
-  { omitNew = false, ...query }: UnusedQuery,
+  { omitNew = true, ...query }: UnusedQuery,
   sinceMs: number,
   options: SearchOptions,
 ): Promise<UnusedPage> {

@@ -164,10 +164,10 @@ test('a large selection has the figures that reading every match gives, for any 
     }
 });
 
-test("all-time clicks of all links include imported totals on request, and only the caller's", async () => {
+test("all-time clicks of all links include imported totals by default, and only the caller's", async () => {
   const { clicks } = await imported();
-  expect(await clicks.stats(day, options)).toMatchObject({ allTime: { clicks: 178 }, imported: 59_000 });
-  const query = { interval: 'day', includeImported: true } as const;
+  expect(await clicks.stats({ ...day, includeImported: false }, options)).toMatchObject({ allTime: { clicks: 178 }, imported: 59_000 });
+  const query = { interval: 'day' } as const;
   expect((await clicks.stats(query, options)).allTime.clicks).toBe(59_178);
   expect((await clicks.stats(query, { ...options, ifCreator: 'bob' })).allTime.clicks).toBe(20_022);
 });
@@ -259,7 +259,7 @@ test('beyond search.maxLinks, the figures and exports of a tag, campaign or owne
     expect(await clicks.stats(query, options)).toMatchObject({ period: { clicks: 5 }, caveats: [] });
     expect(await clicks.exportLinks(query, undefined, options)).toMatchObject({ rows: [{ clicks: 5 }], caveats: [] });
   }
-  expect(await clicks.stats(day, options)).toMatchObject({ topLinks: { length: 3 }, caveats: [] });
+  expect(await clicks.stats(day, options)).toMatchObject({ topLinks: { length: 3 }, caveats: ['importsOmitted'] });
   expect(await clicks.exportLinks(day, undefined, options)).toMatchObject({ truncated: true });
 });
 

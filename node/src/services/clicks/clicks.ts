@@ -39,7 +39,7 @@ import type { Sums } from './query/sum-query.ts';
 import { targetFilters, urlsOf } from './read/attribution.ts';
 import { Matcher } from './read/click-filter.ts';
 import type { ClickFilter } from './read/click-filter.ts';
-import { periodOf } from './read/click-period.ts';
+import { lastDayOf, periodOf } from './read/click-period.ts';
 import type { Period, PeriodQuery, Span } from './read/click-period.ts';
 import { sumOf, withRemainder } from './read/shares.ts';
 import type { Share } from './read/shares.ts';
@@ -49,7 +49,7 @@ type Selection = LinkSelector & ClickFilter & PeriodQuery;
 
 export interface ClickQuery extends Selection {
   readonly includePrevious?: boolean | undefined;
-  /** Adds imported totals to the all-time clicks of a creator or the cluster. Other selections always have them. */
+  /** If false, the series of a creator or the cluster gets no imported totals. Other selections always have them. */
   readonly includeImported?: boolean | undefined;
   /** The number of most clicked links to list. */
   readonly top?: number | undefined;
@@ -118,7 +118,20 @@ export class ClickService {
     return new ClickService({ ...dependencies, ...restrictLinks(dependencies, isIncluded) }, this.#settings);
   }
 
+  /**
+   * By default, an owner's statistics cover the links that they have now, so that they agree with their list after a
+   * transfer. The owner's own series is the fallback if not all of those links can be read.
+   */
   async stats(query: ClickQuery, options: ClickOptions): Promise<ClickStats> {
+    if (query.currentLinks !== undefined || !isHistory(query) || isWholeCluster(query, options))
+      return this.#stats(query, options);
+    const first = shortened(this.#dependencies.clock, options, { share: 3 / 4 });
+    const current = await this.#stats({ ...query, currentLinks: true }, first).catch(asServiceError);
+    const isWhole = !(current instanceof ServiceError) && !current.caveats.includes('linksOmitted');
+    return isWhole ? current : this.#stats(query, options);
+  }
+
+  async #stats(query: ClickQuery, options: ClickOptions): Promise<ClickStats> {
     const { period, firstDay, filter } = this.#begin(query, options);
     const includePrevious = query.includePrevious === true && period.previous.fromMs >= firstDay * dayMs;
     const sums = { period, firstDay, filter, includePrevious };
@@ -143,10 +156,11 @@ export class ClickService {
       totalsUnfiltered: !new Matcher(filter).isEmpty || totals.hasOtherTargets,
       destinationAssumed: totals.selectsAssumed,
       retention: period.fromMs < firstDay * dayMs,
-      linksOmitted: !totals.isComplete || (query.includeImported === true && !imports.isComplete),
+      linksOmitted: !totals.isComplete,
+      importsOmitted: !isOfLinks && query.includeImported !== false && !imports.isComplete,
       topLinksIncomplete: ranking?.isExact === false,
     };
-    const imported = isOfLinks || query.includeImported === true ? imports.imported : 0;
+    const imported = isOfLinks || query.includeImported !== false ? imports.imported : 0;
     return {
       allTime: { ...allTime, clicks: allTime.clicks + imported },
       imported: imports.imported,
@@ -168,7 +182,7 @@ export class ClickService {
 
   /** Fixes the last day of a period, so that all pages of an export agree even if it passes midnight. */
   withLastDay<Query extends PeriodQuery>(query: Query): Query {
-    return { ...query, to: query.to ?? { ms: this.#dependencies.clock.nowMs(), isDate: false } };
+    return { ...query, to: lastDayOf(query, this.#dependencies.clock.nowMs()) };
   }
 
   async exportLinks(query: Selection, cursor: string | undefined, options: ClickOptions): Promise<ExportPage<LinkRow>> {
@@ -252,10 +266,10 @@ export class ClickService {
     return totals instanceof ServiceError ? undefined : totals;
   }
 
-  /** The series of a creator or the cluster lacks imported totals. Only a query that needs the index anyway gets them. */
+  /** The series of a creator or the cluster lacks imported totals. The search index has their sum. */
   async #imports(query: ClickQuery, options: ClickOptions): Promise<Pick<LinkTotals, 'imported' | 'isComplete'>> {
     const unknown = { imported: 0, isComplete: false };
-    if (query.top === undefined && query.includeImported !== true) return unknown;
+    if (query.top === undefined && query.includeImported === false) return unknown;
     const found = await summarizeLinks(this.#dependencies, query, {}, this.#half(options)).catch(asServiceError);
     if (found instanceof ServiceError) return unknown;
     return { imported: found.summary.imported, isComplete: found.complete };

@@ -107,8 +107,9 @@ async function scan(shards: Shards, onRange: (range: LinkRange) => void, options
 }
 
 async function query(search: Pick<SearchService, 'links'>, domain: string, options: CallOptions): Promise<DomainUsage> {
-  const { total = Infinity, complete } = await search.links({ domain, includeTotal: true, limit: 1 }, options);
+  const counting = { domain, isDomainName: true, includeTotal: true, limit: 1 };
+  const { total = Infinity, complete } = await search.links(counting, options);
   if (!complete || total >= limits.searchMaxTotal) return unknown;
-  const all = await search.links({ domain, statuses: linkStatuses, includeTotal: true, limit: 1 }, options);
+  const all = await search.links({ ...counting, statuses: linkStatuses }, options);
   return { links: total, isUnused: all.complete && all.total === 0 };
 }

@@ -27,7 +27,7 @@ import { targetStatuses } from './aliases/alias-targets.ts';
 import type { HostLists } from './fields/host-lists.ts';
 import { knownCode } from './fields/link-codes.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from './fields/link-fields.ts';
-import { expiredKeepMs, keptUntilMs } from './fields/link-retention.ts';
+import { keptUntilMs } from './fields/link-retention.ts';
 import { withPasswordHash } from './fields/passwords.ts';
 import { listAcrossShards } from './link-pages.ts';
 import type { LinkPage, ListQuery } from './link-pages.ts';
@@ -169,8 +169,8 @@ export function newLinksService(
     resetClicks: async (code, options) => resetClicks(context, knownCode(code), options),
     purge: (code, options) => purgeLink(context, code, options),
     trash: (query, options) => listTrash(context, query, options),
-    keptUntilMs: (latest) => keptUntilMs(currentMap(shards), policy, latest),
-    expiredKeepMs: () => expiredKeepMs(currentMap(shards), policy),
+    keptUntilMs: (latest) => keptUntilMs(policy, latest),
+    expiredKeepMs: () => policy.keepExpiredMs,
   };
 }
 

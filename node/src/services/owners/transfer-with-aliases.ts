@@ -119,7 +119,10 @@ async function lookUp({ links, search }: Services, code: string, options: Search
     return { links: visible.slice(0, aliasesMax), gap };
   }
   const { path, domain = defaultDomain } = splitCode(code);
-  const page = await search.links({ url: aliasUrl(path), domain, statuses: linkStatuses, limit: aliasesMax }, options);
+  const page = await search.links(
+    { url: aliasUrl(path), domain, isDomainName: true, statuses: linkStatuses, limit: aliasesMax },
+    options,
+  );
   const isComplete = page.complete && page.nextCursor === undefined;
   return { links: page.links, gap: isComplete ? undefined : 'the search results are incomplete' };
 }

@@ -136,7 +136,9 @@ export class Indexer {
   }
 
   #start(map: ClusterMap): OpenIndex {
-    const { storage, historyMs, keepExpiredMs = 'default' } = this.#dependencies;
+    // Without `keepsExpiredLinks`, an index that names the default retention has discarded expired links.
+    const unlimited = map.policy.keepsExpiredLinks === true ? 'default' : 'Infinity';
+    const { storage, historyMs, keepExpiredMs = unlimited } = this.#dependencies;
     const index = storage.open(
       `cluster ${map.clusterId}, ${historyMs} ms of history, retention ${keepExpiredMs}, original creation times`,
     );

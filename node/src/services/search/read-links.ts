@@ -81,7 +81,7 @@ export async function readRemoved(
         if (latest === undefined) continue;
         const { link, action, timeMs, actor } = latest;
         // The shard can still have a link whose retention has ended.
-        const statusUntilMs = keptUntilMs(map, retention, latest);
+        const statusUntilMs = keptUntilMs(retention, latest);
         if (isRemoval(action) && (statusUntilMs ?? Infinity) > clock.nowMs())
           links.push({ ...link, status: action, statusUntilMs, removedAtMs: timeMs, removedBy: actor });
       }

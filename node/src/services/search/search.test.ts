@@ -113,7 +113,7 @@ test('an expired link disappears from results and tag counts, even though its ex
 });
 
 test.each(['before', 'after'])(
-  'if the index is built %s a link expires, an upgraded cluster lists the link as expired until the history retention ends',
+  'if the index is built %s a link expires, an upgraded cluster lists the link as expired beyond the history retention',
   async (when) => {
     const { create, find, search, shards } = setUp();
     shards.keepsExpiredLinks = false;
@@ -126,7 +126,7 @@ test.each(['before', 'after'])(
     expect(await find(query, 'bob')).toEqual({ codes: [], total: 0, complete: true });
     expect((await search.tags({ statuses, limit: 9 }, options)).tags).toEqual([{ tag: 't', count: 1 }]);
     shards.nowMs += historyMs;
-    expect(await find(query)).toEqual({ codes: [], total: 0, complete: true });
+    expect(await find(query)).toEqual({ codes: ['a'], total: 1, complete: true });
   },
 );
 

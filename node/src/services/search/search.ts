@@ -11,8 +11,7 @@ import type { CreatorCount, LinkFilter, LinkSummary, SearchHit, SummaryFilter } 
 import type { CallOptions } from '../../ports/shards.ts';
 import { checkHost } from '../links/fields/link-domains.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
-import type { FilterOptions } from '../links/fields/link-filters.ts';
-import { orWarning, tagFilter, urlFilter } from '../links/fields/link-filters.ts';
+import { tagFilter, urlFilter } from '../links/fields/link-filters.ts';
 import { responseBytes, pageMaxBytes } from '../links/response-size.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
@@ -45,7 +44,7 @@ export interface SearchQuery extends SearchFilter {
   readonly cursor?: string | undefined;
 }
 
-export interface SearchOptions extends CallOptions, FilterOptions {
+export interface SearchOptions extends CallOptions {
   /** Set if the caller may see only the links of this creator. */
   readonly ifCreator?: string | undefined;
 }
@@ -111,7 +110,7 @@ export function newSearchService(
       throw new ServiceError('searchDisabled', 'search is disabled on this node; set search.enabled to true');
     const { ifCreator } = options;
     const { creatorId = ifCreator } = request.filter;
-    if (creatorId) orWarning(creatorId, checkCreatorId, options);
+    if (creatorId) checkCreatorId(creatorId);
     if (ifCreator !== undefined && creatorId !== ifCreator)
       return { hits: [], tags: [], total: request.countUpTo && 0, complete: true };
     return router({ ...request, filter: { ...request.filter, creatorId } }, options);
@@ -206,15 +205,15 @@ function filterConverter(
     const { hits, complete } = await queryIndex({ type: 'links', filter, limit: 1 }, options);
     if (hits.length > 0) return host;
     if (bases.ownHosts.has(host) || URL.parse(bases.publicUrl)?.hostname === host) return defaultDomain;
-    if (complete) options.onWarning?.(`the domain ${host} is not configured`);
+    if (complete) throw new ServiceError('invalid', `the domain ${host} is not configured`, { field: 'domain' });
     return host;
   };
   return async ({ tags, isDomainName = false, ...fields }, options) => {
     const text = fields.text && withCodes(fields.text, bases, dependencies.shards.map()?.domains ?? []);
     const isStored = isDomainName || fields.domain === defaultDomain;
     const domain = isStored ? fields.domain : fields.domain && (await domainFilter(fields.domain, options));
-    const url = fields.url && orWarning(fields.url, urlFilter, options);
-    return { ...fields, text, domain, url, tags: tags?.map((tag) => orWarning(tag, tagFilter, options)) };
+    const url = fields.url && urlFilter(fields.url);
+    return { ...fields, text, domain, url, tags: tags?.map(tagFilter) };
   };
 }
 

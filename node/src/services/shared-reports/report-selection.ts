@@ -37,10 +37,7 @@ export function isOwnedBy({ creatorId }: Pick<Report, 'creatorId'>, owner: strin
   return owner === undefined || creatorId === owner;
 }
 
-export function normalized(
-  { code, tag, utmCampaign }: Subject,
-  stored = (given: string, convert: (given: string) => string): string => convert(given),
-): Subject {
+export function normalized({ code, tag, utmCampaign }: Subject): Subject {
   const field = tag === undefined ? 'utmCampaign' : 'tag';
   if (code !== undefined && (tag ?? utmCampaign) !== undefined)
     throw new ServiceError('invalid', `specify either code or ${field}, not both`, { field });
@@ -48,7 +45,7 @@ export function normalized(
   // In a query, none stands for all links without a campaign, which is too much to share by mistake.
   if (campaign === '' || campaign === 'none')
     throw new ServiceError('invalid', 'utmCampaign must name a campaign', { field: 'utmCampaign' });
-  return { code: code && stored(code, codeFilter), tag: tag && stored(tag, tagFilter), utmCampaign: campaign };
+  return { code: code && codeFilter(code), tag: tag && tagFilter(tag), utmCampaign: campaign };
 }
 
 /** Returns the selector of a report that has no code. */

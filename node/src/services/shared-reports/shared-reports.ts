@@ -14,8 +14,6 @@ import { hashOf, idOfToken, newToken } from '../access/secrets.ts';
 import type { ClickQuery, ClickService, ClickStats } from '../clicks/clicks.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
-import { orWarning } from '../links/fields/link-filters.ts';
-import type { FilterOptions } from '../links/fields/link-filters.ts';
 import type { LinksService } from '../links/links.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
@@ -134,14 +132,14 @@ export class SharedReports {
   /** The cursor is the ID of a listed report, so it reveals nothing about those of other owners. */
   async list(
     { cursor, limit, ...subject }: Subject & { readonly cursor?: string | undefined; readonly limit: number },
-    { deadlineMs, ifCreator, onWarning }: Options & FilterOptions,
+    { deadlineMs, ifCreator }: Options,
   ): Promise<{ readonly reports: readonly StoredReport[]; readonly nextCursor?: string | undefined }> {
     if (cursor !== undefined && !idPattern.test(cursor))
       throw new ServiceError('invalid', 'cursor must be the nextCursor of the previous page', { field: 'cursor' });
     const reports: StoredReport[] = [];
     for await (const report of findReports(
       this.#dependencies,
-      { ...normalized(subject, (given, convert) => orWarning(given, convert, { onWarning })), after: cursor },
+      { ...normalized(subject), after: cursor },
       { deadlineMs },
     )) {
       if (!isOwnedBy(report.value, ifCreator) || this.#isExpired(report)) continue;

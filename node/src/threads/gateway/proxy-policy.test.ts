@@ -33,20 +33,24 @@ test.each([
   [[{ countries: ['de', 'UK', 'XK'] }], []],
   [
     [{ countries: ['DE', 'EN'] }, { countries: ['EU'] }],
-    ['rule 1: EN is not', 'rule 2: EU is not'],
+    ['rule 1: EN is not'],
   ],
   [[{ countries: ['CZ', 'CS'] }], ['rule 1: CS is not']],
   [[{ countries: ['DE', 'AT'] }, { countries: ['AT'], devices: ['ios'] }], ['rule 2 never matches, because rule 1']],
   [[{ countries: ['AT'], devices: ['ios'] }, { countries: ['AT'] }, { countries: ['AT', 'DE'] }], []],
   [[{ countries: ['AT'], percent: 50 }, { countries: ['AT'] }], []],
-])('behind a CDN, the rules %j cause the warnings %j', async (conditions, expected) => {
+])('behind a CDN, the rules %j are rejected with %j', async (conditions, expected) => {
   const links = linksWith({ ...header, 'redirect.trustedProxies': '10.0.0.0/8' });
-  const { warnings = [] } = await links.create({ url, rules: conditions.map((rule) => ({ ...rule, url })) }, call);
-  expect(warnings).toEqual(expected.map((text): unknown => expect.stringContaining(text)));
+  const rules = conditions.map((rule) => ({ ...rule, url }));
+  await links.create({ url, code: 'a' }, call);
+  for (const request of [() => links.create({ url, rules }, call), () => links.update('a', { rules }, call)]) {
+    const problems = await request().then(({ warnings = [] }) => warnings, (error: unknown) => [String(error)]);
+    expect(problems).toEqual(expected.map((text): unknown => expect.stringContaining(`ServiceError: ${text}`)));
+  }
 });
 
-const underPath = { 'links.publicUrl': 'https://example.org/go/' };
-const rejecting = { ...underPath, 'links.rejectOwnPath': 'true' };
+const rejecting = { 'links.publicUrl': 'https://example.org/go/' };
+const underPath = { ...rejecting, 'links.rejectOwnPath': 'false' };
 
 test.each([
   { url: 'https://example.org/go/a' },
@@ -55,7 +59,7 @@ test.each([
   { url, expiredUrl: 'https://example.org/shop/../go/a' },
   { url, urlTemplate: 'https://example.org/go/{path}' },
   { url, rules: [{ languages: ['de'], url: 'https://example.org/go/a' }] },
-])('%j causes a warning under the path /go, and is rejected with links.rejectOwnPath', async (link) => {
+])('%j is rejected under the path /go, or causes a warning without links.rejectOwnPath', async (link) => {
   expect((await linksWith(underPath).create(link, call)).warnings).toContainEqual(
     expect.stringContaining('redirect loop'),
   );

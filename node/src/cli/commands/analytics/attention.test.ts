@@ -30,12 +30,12 @@ test('every printed fix is a command that removes its entry', async () => {
   node.shards.nowMs += 2000;
   for (const path of [...Object.keys(links), '-menu', '--help', 'intended']) await visit(path, 3);
   expect((await run('link activity old')).out).toMatch(/2030-03-15 +expired +3/);
-  expect((await run('link search --unused-since 2030-01-01 menu')).out).toMatch(/last click.*\nmenu/i);
+  expect((await run('link search --unused-since 2030-01-01 --omit-new=false menu')).out).toMatch(/last click.*\nmenu/i);
   const unknownKind = await run('attention dismiss other intended');
   expect(unknownKind).toMatchObject({ exitCode: 2, err: expect.stringContaining('but is "other"') });
   await run('attention dismiss unknownCode intended');
 
-  const { out } = await run('attention list');
+  const { out } = await run('attention list --view all');
   expect(out).toMatch(/resembles menu .*link alias .*menu -menu/);
   expect(out).toContain(dead);
   const fixes = out.match(/(?<=shortlink ).*/g) ?? [];
@@ -45,7 +45,7 @@ test('every printed fix is a command that removes its entry', async () => {
     const filled = fix.replace('URL', url).replace('RULE', '').replace(' N ', ' 9 ').replace('TIME', '2030-01-01');
     expect(await run(filled), filled).toMatchObject({ exitCode: 0 });
   }
-  expect((await run('attention list')).out).toBe('no entries');
+  expect((await run('attention list --view all')).out).toBe('no entries');
 });
 
 test('a member can run the fixes of their own view, also for a team, and dismiss a misprint permanently', async () => {
@@ -68,7 +68,7 @@ test('a member can run the fixes of their own view, also for a team, and dismiss
   expect(await run('attention list --domain default')).toMatchObject({ exitCode: 2 });
 });
 
-test('--unused-since warns about links that are new or that programs request, and --omit-new omits the new', async () => {
+test('--unused-since omits new links, and warns about those that programs request', async () => {
   const { node, api } = await startAttention();
   const run = async (line: string) =>
     runCli(line.split(' '), { SHORTLINK_API: node.origin, SHORTLINK_TOKEN: adminToken });
@@ -76,10 +76,10 @@ test('--unused-since warns about links that are new or that programs request, an
   node.shards.nowMs += 40 * 86_400_000;
   await api.importClicks({ body: { code: 'feed', visits: [{ at: '2030-04-20', userAgent: 'Feedly/1.0' }] } });
   await api.createLink({ body: { code: 'poster', url } });
-  const released = await run('link search --unused-since 2030-04-01');
-  expect(released.out).toMatch(/poster .* new\nfeed .* requested$/);
-  expect(released.err).toMatch(/new or scheduled.*: poster; --omit-new.*\n.*requested by programs.*: feed$/);
-  const omitted = await run('link search --unused-since 2030-04-01 --omit-new');
+  const all = await run('link search --unused-since 2030-04-01 --omit-new=false');
+  expect(all.out).toMatch(/poster .* new\nfeed .* requested$/);
+  const omitted = await run('link search --unused-since 2030-04-01');
+  expect(omitted.err).toMatch(/requested by programs.*: feed$/);
   expect([omitted.out.includes('poster'), omitted.err.includes('poster')]).toEqual([false, false]);
   expect(await run('link search --omit-new')).toMatchObject({ exitCode: 2 });
 });

@@ -8,7 +8,7 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { shellWord } from '@shortlink/common/shell-word.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
-import { clientOf } from '../../client/api-client.ts';
+import { clientOf, queryClientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { cells } from '../../output/cells.ts';
@@ -22,22 +22,22 @@ export const attentionList = command({
     view: {
       kind: 'enum',
       values: attentionViews,
-      default: 'all',
-      help: 'mine is the console’s list: the problems of your links and your teams’. fixable has those of all links that you may change, and unknownCodes the codes that resemble no link.',
+      default: 'mine',
+      help: 'mine has the problems of your links and your teams’; if you can change no link, the default is all. fixable has those of all links that you may change, and unknownCodes the codes that resemble no link.',
     },
     domain: { kind: 'string', help: 'With --view unknownCodes, only this domain, which may be "default".' },
     limit: { kind: 'int', min: 1, max: attentionMaxEntries, default: 50, help: 'Maximum number of entries.' },
     ...teamFlags,
     ...clientFlags,
   },
-  run: async ({ flags, io }) => {
+  run: async ({ flags, given, io }) => {
     const { domain, limit } = flags;
-    const view = flags.view === 'all' ? undefined : flags.view;
+    const view = given.has('view') ? flags.view : undefined;
     if (domain !== undefined && view !== 'unknownCodes')
       throw new CliError('usage', '--domain requires --view unknownCodes');
-    const list = await clientOf(apiOf(flags)).listAttention({ view, domain, limit });
+    const list = await queryClientOf(apiOf(flags), io).listAttention({ view, domain, limit });
     // Members and contributors must act for a team to change its links.
-    const needsTeam = view !== undefined && list.otherOwners === undefined;
+    const needsTeam = list.view !== 'all' && list.otherOwners === undefined;
     const rows = list.entries.map((entry) => {
       const fix = fixOf(entry, needsTeam ? teamFlagOf(entry) : '');
       return cells(entry.visitors, entry.kind, entry.code, detailOf(entry), `shortlink ${fix}`);
@@ -48,8 +48,9 @@ export const attentionList = command({
     if (list.hasMore) io.err('there are more entries; raise --limit, or fix or dismiss these');
     if (list.otherOwners) io.err(`other owners have ${list.otherOwners} more; list them with --view fixable`);
     if (!list.complete)
-      io.err(
-        'warning: entries may be missing: the search index is incomplete or disabled, or too many links are affected',
+      throw new CliError(
+        'failed',
+        'entries may be missing: the search index is incomplete or disabled, or too many links are affected',
       );
   },
 });

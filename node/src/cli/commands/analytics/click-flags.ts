@@ -15,7 +15,7 @@ export const clickFlags = {
   'current-links': {
     kind: 'bool',
     default: false,
-    help: 'Only the links that the creator or the cluster has now, without deleted and transferred ones.',
+    help: 'Only the links that the creator or the cluster has now, without deleted and transferred ones. This is the default for the statistics of a creator; --current-links=false includes them.',
   },
   'utm-source': utm('utm_source'),
   'utm-medium': utm('utm_medium'),
@@ -60,7 +60,7 @@ type ClickFlags = {
       : string | undefined;
 };
 
-export function selectionOf(flags: ClickFlags) {
+export function selectionOf(flags: ClickFlags, given: ReadonlySet<string>) {
   const { tag, tags, codes, domain, country, device, os, browser, referrer, source, rule, scan, from, to } = flags;
   return {
     tag,
@@ -77,7 +77,7 @@ export function selectionOf(flags: ClickFlags) {
     to,
     period: flags.period,
     creatorId: flags['creator-id'],
-    currentLinks: flags['current-links'] || undefined,
+    currentLinks: given.has('current-links') ? flags['current-links'] : undefined,
     utmSource: flags['utm-source'],
     utmMedium: flags['utm-medium'],
     utmCampaign: flags['utm-campaign'],

@@ -39,11 +39,11 @@ test('with --no-bom, a file of clicks starts with its first heading', async () =
 });
 
 test.each(['export', 'link export-clicks', 'link stats', 'link search'])(
-  '%s succeeds with one warning if a filter can match nothing',
+  '%s rejects a filter that can match nothing',
   async (command) => {
     const { exitCode, err } = await runCli([...command.split(' '), '--domain', 'unknown.example'], environment);
-    expect(exitCode).toBe(0);
-    expect(err.match(/warning: the domain unknown.example is not configured/g)).toHaveLength(1);
+    expect(exitCode).toBe(2);
+    expect(err).toContain('the domain unknown.example is not configured');
   },
 );
 

@@ -4,10 +4,12 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { caveatTexts } from '@shortlink/common/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/click-caveats.ts';
 import { exportText } from '../../../services/clicks/export/click-csv.ts';
+import { LocalDays } from '../../../services/clicks/read/local-days.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf, codesOf } from '../../client/typed-codes.ts';
+import { requireWhole } from '../../client/whole-results.ts';
 import { formatOfFile, write } from '../import-export/export.ts';
 import { clickFlags, selectionOf } from './click-flags.ts';
 
@@ -51,9 +53,8 @@ export const linkExportClicks = command({
     const api = queryClientOf(apiOf(flags), io);
     const codes = await codesOf(apiOf(flags), flags.codes);
     const code = await codeOf(apiOf(flags), args.code);
-    // Fix the last day, so that all pages cover the same period even if the export passes midnight.
-    const to = flags.to ?? (flags.period === undefined ? new Date().toISOString() : undefined);
-    const query = { ...selectionOf({ ...flags, codes }), to, code, rows };
+    const query = { ...selectionOf({ ...flags, codes }, given), code, rows };
+    const startMs = Date.now();
     const { header, linesOf } = exportText(rows, format);
     const caveats = new Set<Caveat>();
     let clicksHeld: string | undefined;
@@ -61,6 +62,10 @@ export const linkExportClicks = command({
       let cursor: string | undefined;
       do {
         const page = await api.exportClicks({ ...query, cursor });
+        requireWhole(page);
+        // Fix the last day, so that all pages cover the same period even if the export passes midnight.
+        if (query.period === undefined)
+          query.to ??= new LocalDays(query.timeZone ?? 'UTC').format(startMs).slice(0, 10);
         yield (cursor === undefined ? mark + header : '') + linesOf(page[rows] ?? []);
         for (const caveat of page.caveats ?? []) caveats.add(caveat);
         clicksHeld ??= page.clicksHeld;

@@ -23,16 +23,15 @@ test('--period selects a year, quarter or month, which can be compared with the 
     const { out } = await run(`link stats --utm-campaign sale --output json --period ${flags}`);
     expect(JSON.parse(out)).toMatchObject({ period: { clicks }, previous: { clicks: previous } });
   }
-  for (const [flags, unit] of [
-    ['--period 2025 --previous', 'year'],
-    ['--period 2025-q1 --previous --output json', 'quarter'],
-    ['--period 2025-03 --previous', 'month'],
-    ['--period 2025-03 --previous --previous-by days', undefined],
-    ['--period 2025-03', undefined],
-    ['--previous', undefined],
+  for (const [flags, from] of [
+    ['--period 2025 --previous', '2024-01-01'],
+    ['--period 2025-q1 --previous', '2024-10-01'],
+    ['--from 2025-03-01 --to 2025-03-31 --previous', '2025-02-01'],
+    ['--period 2025-03 --previous-by days', '2025-01-29'],
+    ['--from 2025-03-02 --to 2025-04-01 --previous', '2025-01-30'],
   ] as const) {
-    const { err } = await run(`link stats ${flags}`);
-    expect(/as many days before it; add --previous-by (\w+)/.exec(err)?.[1], flags).toBe(unit);
+    const { out } = await run(`link stats --output json ${flags}`);
+    expect(JSON.parse(out), flags).toMatchObject({ previous: { from: `${from}T00:00:00.000Z` } });
   }
   const { outBytes } = await run('link export-clicks --period 2025-Q1');
   expect(new TextDecoder().decode(outBytes)).toMatch(/300.*2025-01-01.*2025-03-31/);

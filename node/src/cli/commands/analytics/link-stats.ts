@@ -11,6 +11,7 @@ import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf, codesOf } from '../../client/typed-codes.ts';
+import { omissions, requireWhole } from '../../client/whole-results.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
 import { clickFlags, selectionOf } from './click-flags.ts';
@@ -30,7 +31,7 @@ export const linkStats = command({
     previous: {
       kind: 'bool',
       default: false,
-      help: 'Also show the clicks of as many days before. With --period, prefer --previous-by.',
+      help: 'Also show the clicks of the previous month, quarter or year if the period is one, and otherwise of as many days before.',
     },
     'previous-by': {
       kind: 'enum',
@@ -40,8 +41,8 @@ export const linkStats = command({
     },
     'include-imported': {
       kind: 'bool',
-      default: false,
-      help: 'Add imported totals to the all-time clicks of an owner or of all links. Other selections always include them.',
+      default: true,
+      help: 'With --include-imported=false, the all-time clicks of all links lack imported totals, and need no search index.',
     },
     top: { kind: 'int', min: 1, max: 100, help: 'Also show this many of the most clicked links.' },
     interval: { kind: 'enum', values: ['hour', 'day'], default: 'day', help: 'Resolution of the time series.' },
@@ -58,10 +59,10 @@ export const linkStats = command({
     const { top, interval, output } = flags;
     const codes = await codesOf(apiOf(flags), flags.codes);
     const code = await codeOf(apiOf(flags), args.code);
-    const query = { ...selectionOf({ ...flags, codes }), code, top, interval };
+    const query = { ...selectionOf({ ...flags, codes }, given), code, top, interval };
     const previousBy = given.has('previous-by') ? flags['previous-by'] : undefined;
     const includePrevious = flags.previous || previousBy !== undefined || undefined;
-    const includeImported = flags['include-imported'] || undefined;
+    const includeImported = given.has('include-imported') ? flags['include-imported'] : undefined;
     const client = queryClientOf(apiOf(flags), io);
     const stats = await client.getClicks({ ...query, includePrevious, previousBy, includeImported });
     const selection = flags['omit-selection'] ? undefined : query;
@@ -71,17 +72,12 @@ export const linkStats = command({
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');
     if (stats.clicksHeld !== undefined) io.err(`warning: recent clicks are held in memory: ${stats.clicksHeld}`);
     else if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');
-    for (const caveat of stats.caveats ?? []) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
+    for (const caveat of stats.caveats ?? [])
+      if (!omissions.has(caveat)) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
     for (const note of notesOf(stats, flags['include-imported'])) io.err(`note: ${note}`);
-    if (flags.period !== undefined && flags.previous && previousBy === undefined) io.err(byDaysNote(flags.period));
+    requireWhole(stats);
   },
 });
-
-/** The node has accepted the period, so it is a year, a quarter or a month. */
-function byDaysNote(period: string): string {
-  const unit = /q/i.test(period) ? 'quarter' : period.includes('-') ? 'month' : 'year';
-  return `note: ${period} is compared with as many days before it; add --previous-by ${unit} to compare it with the previous ${unit}`;
-}
 
 function notesOf(
   { period, coverage, omitted = [], assumedClicks, importedClicks }: ClickStats,
@@ -98,7 +94,7 @@ function notesOf(
   if (importedClicks !== undefined)
     notes.push(
       basis === 'history' && !includeImported
-        ? `not included: ${counted(importedClicks, 'imported click')}; add --include-imported to count them in the all-time total`
+        ? `not included: ${counted(importedClicks, 'imported click')}`
         : `the all-time total includes ${counted(importedClicks, 'imported click')}`,
     );
   if (basis === 'history' && coverage?.complete === false && linkClicks < period.clicks)

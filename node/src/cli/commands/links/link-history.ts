@@ -110,8 +110,8 @@ export const linkTrash = command({
     'creator-id': { kind: 'string', verbatim: true, help: 'List only the links of this creator.' },
     'include-retained': {
       kind: 'bool',
-      default: false,
-      help: 'Also list links that expired more than links.historyDays ago.',
+      default: true,
+      help: 'With --include-retained=false, omit links that expired more than links.historyDays ago.',
     },
     limit: { kind: 'int', default: 100, min: 1, max: limits.listMaxLinks, help: 'Maximum number of links per page.' },
     cursor: { kind: 'string', help: 'Cursor from the previous page.' },
@@ -122,7 +122,7 @@ export const linkTrash = command({
     const client = clientOf(apiOf(flags));
     const page = await client.listTrash({
       creatorId: flags['creator-id'],
-      includeRetained: flags['include-retained'] || undefined,
+      includeRetained: flags['include-retained'],
       limit: flags.limit,
       cursor: flags.cursor,
     });

@@ -8,10 +8,11 @@ import { limits } from '@shortlink/common/limits.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, readFlags, teamFlags } from '../../client/client-flags.ts';
+import { requireWhole } from '../../client/whole-results.ts';
+import type { Completeness } from '../../client/whole-results.ts';
 import { linkListText } from '../../output/link-text.ts';
 import { printResult } from '../../output/print-result.ts';
 import { StalenessWarning } from '../../output/staleness-warning.ts';
-import { incompleteWarning } from './link-search.ts';
 
 export const linkList = command({
   path: ['link', 'list'],
@@ -36,13 +37,13 @@ export const linkList = command({
     const client = queryClientOf({ ...apiOf(flags), onAge: age.add }, io);
     const links: Link[] = [];
     let { cursor } = flags;
-    let isComplete = true;
+    let incomplete: Completeness | undefined;
     do {
       if (creatorId === undefined) {
         const page = await client.searchLinks({ sort: 'newest', limit, cursor });
         links.push(...page.links);
         cursor = page.nextCursor;
-        isComplete &&= page.complete;
+        if (!page.complete) incomplete = page;
       } else {
         const page = await client.listLinks({ creatorId, limit, consistency, cursor });
         links.push(...page.links);
@@ -51,9 +52,11 @@ export const linkList = command({
       if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
     } while (flags.all && cursor !== undefined);
     clearProgress(io);
-    printResult(io, flags.output, { links, cursor }, () => linkListText(links, cursor));
+    printResult(io, flags.output, { links, cursor, nextCursor: cursor, complete: incomplete === undefined }, () =>
+      linkListText(links, cursor),
+    );
     if (links.length === 0) await checkOwners(apiOf(flags), io, [creatorId], { printsWarnings: true });
-    if (!isComplete) io.err(incompleteWarning);
     age.print(io);
+    if (incomplete !== undefined) requireWhole(incomplete);
   },
 });

@@ -131,7 +131,7 @@ test('changes nothing if the undo file exists, the input is invalid or the searc
   expect(await undo()).toMatchObject({ exitCode: 2, err: expect.stringContaining('not an undo file') });
   expect(await cli('link', 'replace', 'old.example', '/a')).toMatchObject({ exitCode: 2 });
   const find = search.links.bind(search);
-  vi.spyOn(search, 'links').mockImplementationOnce(async (...args) => ({ ...(await find(...args)), complete: false }));
-  expect(await cli(...replace)).toMatchObject({ exitCode: 5 });
+  vi.spyOn(search, 'links').mockImplementation(async (...args) => ({ ...(await find(...args)), complete: false }));
+  expect(await cli(...replace, '--timeout', '300ms')).toMatchObject({ exitCode: 1, err: expect.stringContaining('incomplete') });
   expect(await urls()).toEqual({ a: oldUrl });
 });

@@ -19,13 +19,13 @@ import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { linkStatuses } from '@shortlink/common/link-status.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { isForbidden, queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { createUndoFile, readUndoFile, recordRejection } from '../../client/undo-file.ts';
+import { requireWhole } from '../../client/whole-results.ts';
 import { longProgress } from '../../output/long-progress.ts';
 import { confirm } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -105,6 +105,7 @@ export const linkReplace = command({
     );
     for (const { code, problem } of failures) io.err(visibleText(`${code}: ${problem}`));
     if (failures.length > 0) throw new CliError('failed', `could not change ${counted(failures.length, 'link')}`);
+    if (skipped.length > 0) throw new CliError('failed', `could not restore ${counted(skipped.length, 'link')}`);
   },
 });
 
@@ -128,18 +129,13 @@ async function findAll(
   flags: RawValues<typeof searchFlags>,
 ): Promise<readonly FoundLink[]> {
   const { search, tag, domain, 'creator-id': creatorId } = flags;
-  const status = flags.status === 'any' ? linkStatuses.filter((one) => one !== 'deleted') : [flags.status];
+  const status = flags.status === 'any' ? [] : [flags.status];
   const query = { q: `${host} ${search}`, tag, domain, creatorId, status, limit: limits.listMaxLinks };
   const links: FoundLink[] = [];
   let cursor: string | undefined;
   do {
     const page = await client.searchLinks({ ...query, cursor });
-    if (page.truncated === true)
-      throw new CliError(
-        'failed',
-        'the search index lacks older links; filter by tag or owner, or raise search.maxLinks',
-      );
-    if (!page.complete) throw new CliError('unavailable', 'the search index is being built or is behind; try again');
+    requireWhole(page);
     if (links.push(...page.links) > limits.searchMaxTotal)
       throw new CliError('usage', `more than ${limits.searchMaxTotal} links mention ${host}; add a filter`);
     cursor = page.nextCursor;

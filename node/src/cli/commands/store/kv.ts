@@ -46,9 +46,7 @@ export const setCommand = command({
   flags: { ttl: ttlFlag, ...mutationFlags, ...kvFlags },
   run: async ({ flags, args, io }) => {
     if (args.value === '-' && io.hasPipedInput?.() === true)
-      io.err(
-        'shortlink: warning: standard input is ignored and the value is a literal "-"; pass "$(cat)" to store the input',
-      );
+      throw new CliError('usage', 'the value "-" does not read standard input; pass "$(cat)" to store the input');
     if (flags.cache !== undefined)
       return (await cacheKeys(flags)).setCached({ cache: flags.cache, flags, io }, args.key, args.value);
     if (flags.ttl !== undefined)

@@ -3,6 +3,7 @@ import { write } from '@shortlink/api/permissions.ts';
 import type { attentionOperations } from '@shortlink/api/resources/attention.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import type { AttentionView } from '@shortlink/common/attention.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamPrefix } from '@shortlink/common/team-names.ts';
 import type { Teams } from '../../../services/access/teams.ts';
@@ -14,17 +15,17 @@ import { missingPermission } from '../../auth/authorization.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { isInTeam } from '../../auth/team-principals.ts';
 import { foundJson, optionalTimestamp } from '../links/search-handlers.ts';
-import type { Handlers } from '../request/handler.ts';
-
-type ListView = (
-  ...request: Parameters<Handlers<typeof attentionOperations>['listAttention']>
-) => ReturnType<AttentionService['list']>;
+import type { Context, Handlers } from '../request/handler.ts';
 
 export function attentionHandlers(
   { attention, teams }: { readonly attention: AttentionService; readonly teams: Teams },
   shortUrls: ShortUrls,
 ): Handlers<typeof attentionOperations> {
-  const listView: ListView = async ({ view = 'all', domain, limit }, { options, principal }) => {
+  const listView = async (
+    view: AttentionView,
+    { domain, limit }: { readonly domain?: string | undefined; readonly limit: number },
+    { options, principal }: Context,
+  ): ReturnType<AttentionService['list']> => {
     if (view === 'all') return attention.list(limit, options);
     const responsibility = await responsibilityOf(defined(principal, 'principal'), teams, options);
     if (view !== 'unknownCodes') return attention.tasks({ limit, onlyOwn: view === 'mine' }, responsibility, options);
@@ -34,13 +35,14 @@ export function attentionHandlers(
   };
   return {
     listAttention: async (input, context) => {
-      const list = await listView(input, context);
+      const view = input.view ?? (changesLinks(defined(context.principal, 'principal')) ? 'mine' : 'all');
+      const list = await listView(view, input, context);
       const entries = list.entries.map(({ link, suggestion, ...entry }) => ({
         ...entry,
         link: link && foundJson(link, shortUrls),
         suggestion: suggestion && foundJson(suggestion, shortUrls),
       }));
-      return { ...list, entries, view: input.view };
+      return { ...list, entries, view };
     },
     dismissAttention: async ({ body }, { options }) => attention.dismiss(body, options),
     reportLinkChecks: async ({ body }, { options }) => {
@@ -62,8 +64,12 @@ export function attentionHandlers(
 }
 
 /** It covers all of the caller's teams, whichever is selected, because the caller could select any of them. */
+function changesLinks(principal: Principal): boolean {
+  return missingPermission(principal, [write('links', 'all')]) === undefined;
+}
+
 async function responsibilityOf(principal: Principal, teams: Teams, options: QueryOptions): Promise<Responsibility> {
-  if (missingPermission(principal, [write('links', 'all')]) !== undefined) return { owners: [], changesAll: false };
+  if (!changesLinks(principal)) return { owners: [], changesAll: false };
   const changesAll = principal.writeOwner === undefined;
   const self = principal.memberId ?? principal.writeOwner ?? principal.creatorId;
   if (self === undefined) return { owners: undefined, changesAll };

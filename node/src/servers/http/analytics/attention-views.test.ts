@@ -99,8 +99,8 @@ test('links that end as intended, and those with few visits, are no tasks', asyn
   ]);
 });
 
-test('the requests of scripts count only in the default view', async () => {
-  const { node, api, visit, listed } = await startAttention();
+test('the requests of scripts count only in the view all, which is the default for those who can change no link', async () => {
+  const { clientOf, node, api, visit, listed } = await startAttention();
   await api.createLink({ body: { code: 'text', url } });
   // This recorded row does not count scripts apart.
   const row = {
@@ -115,6 +115,8 @@ test('the requests of scripts count only in the default view', async () => {
   expect(await listed()).toEqual(['9 txet addAlias', '8 test addAlias', '6 login createLink', '3 before createLink']);
   expect(await listed(api, 'mine')).toEqual(['3 txet addAlias']);
   expect(await listed(api, 'unknownCodes')).toEqual(['3 before createLink']);
+  expect(await api.listAttention({})).toMatchObject({ view: 'mine', entries: { length: 1 } });
+  expect(await (await clientOf('vi', 'viewer')).listAttention({})).toMatchObject({ view: 'all', entries: { length: 4 } });
 });
 
 test('unknown codes are listed by domain, and all are listed while there are no suggestions', async () => {

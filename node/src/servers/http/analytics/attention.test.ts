@@ -47,7 +47,7 @@ test('links count the people that they turn away, apart from clicks, until they 
     '2 once edit',
     '1 soon edit',
   ]);
-  expect(await api.listAttention({ limit: 4 })).toMatchObject({ hasMore: true, complete: true });
+  expect(await api.listAttention({ view: 'all', limit: 4 })).toMatchObject({ hasMore: true, complete: true });
   expect(await api.getLinkActivity({ code })).toEqual({
     turnedAway: [
       { date: '2030-03-15', reason: 'disabled', visitors: 2 },
@@ -135,7 +135,7 @@ test('an unknown code gets a suggestion, and disappears once it leads somewhere'
   await api.createLink({ body: { code: 'lunch', url: 'alias-of:menu' } });
   await api.blockLink({ body: { code: 'phish' } });
   for (const path of ['MENU', 'lnuch', 'phisch', 'docs/api']) await visit(path, 3);
-  expect((await api.listAttention({})).entries.map(({ suggestion }) => suggestion?.code)).toEqual([
+  expect((await api.listAttention({ view: 'all' })).entries.map(({ suggestion }) => suggestion?.code)).toEqual([
     'menu',
     'menu',
     undefined,
@@ -160,7 +160,7 @@ test('the list is marked as incomplete if either of its searches fails', async (
   await visit('flyre', 3);
   for (const method of ['links', 'similarCodes'] as const) {
     using _ = vi.spyOn(node.search, method).mockRejectedValue(new ServiceError('unavailable', 'no index'));
-    expect(await api.listAttention({}), method).toMatchObject({ entries: { length: 2 }, complete: false });
+    expect(await api.listAttention({ view: 'all' }), method).toMatchObject({ entries: { length: 2 }, complete: false });
   }
 });
 
@@ -199,7 +199,7 @@ test('a day keeps 100 codes, and a later one can overtake them', async () => {
   const { api, recorder, visit } = await startAttention();
   for (let i = 0; i < 600; i++) recorder.add(`probe-${i % 150}`, 'unknown', person);
   for (let i = 0; i < 5; i++) await visit('mneu');
-  const { entries } = await api.listAttention({ limit: 200 });
+  const { entries } = await api.listAttention({ view: 'all', limit: 200 });
   expect([entries.length, entries[0]]).toMatchObject([100, { code: 'mneu', visitors: 5 }]);
 });
 

@@ -97,7 +97,7 @@ test('destinations and campaigns agree with a plain list of visits after any edi
     ];
     for (const [selector, expected] of cases) {
       const shares = expected.map(({ url }) => ({ name: url, clicks: 1 }));
-      const stats = await clicks.stats({ ...selector, interval: 'day', from: { ms: nowMs, isDate: false } }, reading);
+      const stats = await clicks.stats({ ...selector, interval: 'day', from: { ms: nowMs, isDate: true } }, reading);
       expect(stats).toMatchObject({ period: { clicks: expected.length }, assumedClicks: 0 });
       expect(sharesOf(stats.destinations ?? [])).toEqual(sharesOf(shares));
       expect(stats.utm?.utmCampaign).toEqual(sharesOf(expected.map(({ campaign }) => ({ name: campaign, clicks: 1 }))));

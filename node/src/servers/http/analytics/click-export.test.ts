@@ -97,7 +97,7 @@ test('a CSV file is named after its selection, and has the short URL, title and 
   expect(response.headers.get('content-disposition')).toBe('attachment; filename="link-clicks-spring.csv"');
   expect((await response.text()).split('\n')).toEqual([
     'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total,from,to,timeZone,filters',
-    `sale,https://go.example/sale,"'=Sale, ""now""",https://example.com/?utm_source=Mail,spring,ann,mail,none,none,false,3,3,0,0,4,2030-03-04,2030-03-10,Europe/Berlin,"tag=spring; scan=true"`,
+    `sale,https://go.example/sale,"'=Sale, ""now""",https://example.com/?utm_source=Mail,spring,ann,mail,none,none,false,3,3,0,0,,2030-03-04,2030-03-10,Europe/Berlin,"tag=spring; scan=true"`,
     '',
   ]);
   expect((await download('code=missing&format=csv')).status).toBe(404);

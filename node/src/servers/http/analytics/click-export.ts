@@ -8,6 +8,7 @@ import type { CombinationRow, LinkRow } from '../../../services/clicks/export/ex
 import { datesOf, filterTexts } from '../../../services/clicks/export/export-context.ts';
 import type { ExportedLink } from '../../../services/clicks/export/export-links.ts';
 import type { ClickOptions, LinkSelector } from '../../../services/clicks/query/link-selection.ts';
+import { Matcher } from '../../../services/clicks/read/click-filter.ts';
 import { periodOf } from '../../../services/clicks/read/click-period.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { incompleteExport } from '../../../services/search/incomplete-export.ts';
@@ -30,7 +31,15 @@ export async function exportPage({ clicks, shortUrls, rows: kind, query, options
     const dates = datesOf(periodOf(query, defined(query.to, 'the last day of an export').ms));
     const filters =
       filterTexts({ ...query, creatorId: query.creatorId ?? options().ifCreator }).join('; ') || undefined;
-    return { links: rows.map((row) => ({ ...linkRowJson(row, shortUrls), ...dates, filters })), ...page };
+    // All-time clicks are not stored by their details, so they would contradict the filtered clicks beside them.
+    const hasTotals = new Matcher(query).isEmpty;
+    const links = rows.map((row) => ({
+      ...linkRowJson(row, shortUrls),
+      total: hasTotals ? row.allTime : undefined,
+      ...dates,
+      filters,
+    }));
+    return { links, ...page };
   }
   const { rows, ...page } = await clicks.exportCombinations(query, cursor, options());
   return { combinations: rows.map(combinationJson), ...page };
@@ -75,7 +84,7 @@ export function downloadHeaders(prefix: string, selector: LinkSelector, format: 
   ] as const;
 }
 
-function linkRowJson({ link, clicks, scans, bots, previews, allTime, utm }: LinkRow, shortUrls: ShortUrls) {
+function linkRowJson({ link, clicks, scans, bots, previews, utm }: LinkRow, shortUrls: ShortUrls) {
   const { code, fields } = link;
   return {
     code,
@@ -92,7 +101,6 @@ function linkRowJson({ link, clicks, scans, bots, previews, allTime, utm }: Link
     scans,
     bots,
     previews,
-    total: allTime,
   };
 }
 

@@ -93,7 +93,7 @@ test.each(['daily sums', 'combinations'])(
       { start: '2030-03-09T23:00:00.000Z', clicks: 1 },
       { start: '2030-03-10T07:00:00.000Z', clicks: 3 },
     ]);
-    expect((await get('clicks?code=hello&from=2029-01-01&to=2029-01-02T01:00:00+02:00')).series).toEqual([
+    expect((await get('clicks?code=hello&from=2029-01-01&to=2029-01-02T02:00:00+02:00')).series).toEqual([
       { start: '2029-01-01T00:00:00.000Z', clicks: 10 },
     ]);
   },
@@ -131,7 +131,6 @@ test("a tag's statistics include the clicks of expired links, and state those of
     });
   expect(clickCsv(await get('clicks?tag=a'))).toContain('\nunlisted,clicksOfDeletedLinks,4\r');
   expect((await get('clicks?tag=a&country=DE')).coverage?.deleted).toMatchObject({ clicks: 0, total: 4 });
-  expect(await get('clicks?domain=other.example')).toMatchObject({ total: 0, warnings: [expect.any(String)] });
 });
 
 test.each([
@@ -286,20 +285,20 @@ test('scans and breakdowns cover exactly the days of the time zone', async () =>
   });
 });
 
-test('after a transfer, an owner keeps its past clicks, while its current links add up to their total', async () => {
+test('after a transfer, an owner has the clicks of its current links, or on request its own past clicks', async () => {
   await create('other', 'bob');
   await add('hello', { count: 3 });
   await add('other', { count: 4 });
   await api.request('POST', '/api/v1/links:transfer', { body: { code: 'hello', creatorId: 'bob' }, token: adminToken });
-  expect(await get('clicks?creatorId=bob')).toMatchObject({ period: { clicks: 4 } });
+  expect(await get('clicks?creatorId=bob&currentLinks=false')).toMatchObject({ period: { clicks: 4 } });
   await expect
-    .poll(async () => get('clicks?creatorId=bob&currentLinks=true&top=5'))
+    .poll(async () => get('clicks?creatorId=bob&top=5'))
     .toMatchObject({ period: { clicks: 7 }, topLinks: [{ clicks: 4 }, { clicks: 3 }] });
-  expect(await get('clicks?creatorId=bob&top=5')).toMatchObject({
+  expect(await get('clicks?creatorId=bob&currentLinks=false&top=5')).toMatchObject({
     period: { clicks: 4 },
     coverage: { basis: 'history', links: 2, linkClicks: 7 },
   });
-  expect(clickCsv(await get('clicks?creatorId=bob&top=1'))).toContain('\nunlisted,clicksOfOtherLinks,3\r');
+  expect(clickCsv(await get('clicks?creatorId=bob&currentLinks=false&top=1'))).toContain('\nunlisted,clicksOfOtherLinks,3\r');
   expect(await get('clicks?creatorId=ann&currentLinks=true')).toMatchObject({ total: 0 });
 });
 

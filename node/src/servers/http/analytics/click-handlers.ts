@@ -9,16 +9,16 @@ import type { ClickOptions } from '../../../services/clicks/query/link-selection
 import { withCalendarDates } from '../../../services/clicks/read/calendar-period.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { hasScope, missingPermission } from '../../auth/authorization.ts';
-import { withFilterWarnings } from '../links/filter-warnings.ts';
 import { JsonText, StreamedText } from '../request/handler.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { downloadHeaders, exportPage, exportPieces } from './click-export.ts';
+import { withQueryWarnings } from './query-warnings.ts';
 
 export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handlers<typeof clickOperations> {
   return {
-    getClicks: withFilterWarnings(async ({ format, omitSelection, excludeBlocked = false, ...given }, context) => {
+    getClicks: withQueryWarnings(async ({ format, omitSelection, excludeBlocked = false, ...given }, context) => {
       const currentLinks = excludeBlocked || given.currentLinks;
-      const query = await withStoredNames({ ...withCalendarDates(given), currentLinks }, context.options);
+      const query = await withStoredNames({ ...withCalendarDates(given), currentLinks });
       const service = excludeBlocked ? clicks.within(({ block }) => block === undefined) : clicks;
       const stats = statsJson(await service.stats(query, optionsOf(context)));
       const isCsv =
@@ -28,8 +28,8 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
       for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
       return new JsonText(clickCsv(stats, omitSelection === true ? undefined : query));
     }),
-    exportClicks: withFilterWarnings(async ({ rows, format, cursor, ...selection }, context) => {
-      const stored = await withStoredNames(withCalendarDates(selection), context.options);
+    exportClicks: withQueryWarnings(async ({ rows, format, cursor, ...selection }, context) => {
+      const stored = await withStoredNames(withCalendarDates(selection));
       const query = clicks.withLastDay({ ...stored, interval: 'day' } as const);
       const options = () => ({ ...optionsOf(context), ...context.newDeadline() });
       const request = { clicks, shortUrls, rows, query, options };

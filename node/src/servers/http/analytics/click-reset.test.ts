@@ -69,7 +69,7 @@ test('a reset erases daily sums and folded, unfolded, buffered and imported clic
   for (const state of ['unfolded', 'folded']) {
     for (const selector of [{ code }, { tag: 'print' }, { utmCampaign: 'spring' }, { currentLinks: true }])
       expect(await api.getClicks(selector), state).toMatchObject({ total: 1, period: { clicks: 1 } });
-    for (const selector of [{}, { creatorId: 'ann' }])
+    for (const selector of [{}, { creatorId: 'ann', currentLinks: false }])
       expect(await api.getClicks({ ...selector, top: 5 }), state).toMatchObject({
         total: 10,
         topLinks: [{ code, clicks: 1 }],

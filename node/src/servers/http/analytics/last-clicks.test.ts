@@ -27,7 +27,7 @@ async function withClicks() {
   await click('a', lastClicks.a);
   for (const code of ['b', 'd']) await click(code, '2030-03-14', 'Googlebot/2.1');
   const unused = async (unusedSince: string) => {
-    const { links, complete } = await api.searchLinks({ unusedSince, sort: 'oldest' });
+    const { links, complete } = await api.searchLinks({ unusedSince, omitNew: false, sort: 'oldest' });
     return [links.map(({ code }) => code).join(), complete];
   };
   return { ...fixture, click, unused };
@@ -100,7 +100,7 @@ test('a link whose clicks are past the retention is unused only as far back as t
   expect(await unused('2030-03-01')).toEqual(['b,c,d', true]);
   expect(await unused('2026-01-01')).toEqual(['d', false]);
   const shorter = serviceWith({ keepDays: 10 });
-  const page = await shorter.unusedLinks({ limit: 9 }, Date.parse('2030-03-01'), { deadlineMs: Infinity });
+  const page = await shorter.unusedLinks({ limit: 9, omitNew: false }, Date.parse('2030-03-01'), { deadlineMs: Infinity });
   expect(page).toMatchObject({ links: { length: 2 }, complete: false });
 });
 
@@ -127,7 +127,7 @@ test('new and scheduled links are marked or omitted, and those that programs req
     (await api.searchLinks({ ...search, omitNew })).links.map((link) =>
       [link.code, link.unusedWarning].join(' ').trim(),
     );
-  expect(await warnings()).toEqual([
+  expect(await warnings(false)).toEqual([
     'a',
     'b requested',
     'c new',
@@ -137,7 +137,7 @@ test('new and scheduled links are marked or omitted, and those that programs req
     'new1 new',
     'new2 new',
   ]);
-  expect(await warnings(true)).toEqual(['a', 'b requested', 'd']);
+  expect(await warnings()).toEqual(['a', 'b requested', 'd']);
   // The index skips new links, so that a large import does not leave the first pages empty.
   const newest = await api.searchLinks({ unusedSince: '2030-04-01', q: 'new', omitNew: true, limit: 1 });
   expect(newest).toEqual({ links: [], complete: true, omitNew: true, unusedSince: '2030-04-01T00:00:00.000Z' });

@@ -27,7 +27,6 @@ import type { Principal } from '../../auth/principals.ts';
 import { actingFor } from '../../auth/team-principals.ts';
 import { brandingOf } from '../../redirect/page-design.ts';
 import type { Branding } from '../../redirect/page-template.ts';
-import { withFilterWarnings } from '../links/filter-warnings.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { statsJson } from './click-handlers.ts';
 
@@ -65,7 +64,7 @@ export function sharedReportHandlers(
       const { report, token } = await createReport(services, input, context);
       return { ...reportJson(report), ...(await issuerState(services, report.value)), ...addressOf(report, token) };
     },
-    listSharedReports: withFilterWarnings(async ({ includeTokens, ...query }, context) => {
+    listSharedReports: async ({ includeTokens, ...query }, context) => {
       const { reports: found, nextCursor } = await reports.list(query, context.options);
       const tokens = includeTokens ? await ownTokens(services, found, context) : undefined;
       const listed = found.map(async (one) => {
@@ -73,7 +72,7 @@ export function sharedReportHandlers(
         return { ...reportJson(one), ...(await stateOf(one.value, context)), ...(token && addressOf(one, token)) };
       });
       return { reports: await Promise.all(listed), nextCursor };
-    }),
+    },
     listReportDomains: async (query, { options }) => ({
       domains: await reports.domainsOf(query, options),
       canLimit: true,
@@ -87,14 +86,14 @@ export function sharedReportHandlers(
       describe(context, report);
       await reports.revoke(report, context.options);
     },
-    readSharedReport: withFilterWarnings(async ({ body: { token }, ...query }, { options }) => {
+    readSharedReport: async ({ body: { token }, ...query }, { options }) => {
       const report = await reports.open(token, options);
       const { code, tag, utmCampaign, domain } = report;
       const link = await reports.linkOf(report, options);
       if ((code !== undefined && link === undefined) || (await issuerState(services, report)).status !== 'active')
         throw noReport();
       const site = await reports.siteOf(report, options);
-      const stats = await reports.stats(report, await withStoredNames(withCalendarDates(query), options), options);
+      const stats = await reports.stats(report, await withStoredNames(withCalendarDates(query)), options);
       const json = statsJson(stats);
       const codes = [code, ...(query.codes ?? []), ...(json.topLinks ?? []).map((one) => one.code)];
       // Parsing drops the fields that the schema does not list.
@@ -111,7 +110,7 @@ export function sharedReportHandlers(
         isOfOneOwner: report.creatorId !== undefined,
         ...brandingOf(brand, site),
       });
-    }),
+    },
   };
 }
 

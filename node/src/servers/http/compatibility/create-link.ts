@@ -7,6 +7,7 @@ import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { importMarks } from '@shortlink/common/import-mark.ts';
 import { normalizeTag } from '@shortlink/common/link-attributes.ts';
+import { liveStatuses } from '@shortlink/common/link-status.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { hasWantedTags } from '../../../services/links/reuse/link-identity.ts';
 import type { Exchange, Output } from './exchange.ts';
@@ -90,6 +91,13 @@ function candidates(exchange: Exchange, { tags }: NewFields, links: readonly Lin
 async function lookUp(exchange: Exchange, { code, domain = defaultDomain, url }: NewFields): Promise<readonly Link[]> {
   if (code !== undefined) return [(await exchange.call('getLink', { code: joinCode(code, domain) })).value];
   if (typeof url !== 'string' || url === '') return [];
-  const search = { url, domain, creatorId: exchange.principal.writeOwner, disabled: false, limit: maxCandidates };
+  const search = {
+    url,
+    domain,
+    creatorId: exchange.principal.writeOwner,
+    status: liveStatuses,
+    disabled: false,
+    limit: maxCandidates,
+  };
   return (await exchange.call('searchLinks', search, undefined, lookupLimit)).value.links;
 }

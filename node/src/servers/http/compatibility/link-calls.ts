@@ -6,6 +6,7 @@ import type { ErrorKind } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { publicAttributes } from '@shortlink/common/link-attributes.ts';
+import { liveStatuses } from '@shortlink/common/link-status.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
 import { copiesOfResponse } from '../../memory/request-memory.ts';
 import type { CallParameters, Exchange, Output } from './exchange.ts';
@@ -49,12 +50,7 @@ export async function clicksOf(exchange: Exchange, code: string): Promise<number
 }
 
 export async function totalClicks(exchange: Exchange): Promise<number> {
-  const { value } = await exchange.call('getClicks', { includeImported: true }).catch(async (error: unknown) => {
-    // Imported totals come from the search index.
-    if (hasKind(error, 'searchDisabled')) return exchange.call('getClicks');
-    throw error;
-  });
-  return value.total;
+  return (await exchange.call('getClicks')).value.total;
 }
 
 export async function countedLink(exchange: Exchange, code: string): Promise<CountedLink> {
@@ -100,7 +96,7 @@ export async function listLinks(
     const isSkipping = position < start;
     const size = Math.max(1, Math.min((isSkipping ? start : end) - position, limits.listMaxLinks));
     const page = { cursor, limit: size, includeTotal: total === undefined, includeClicks: !isSkipping };
-    const { value } = await exchange.call('searchLinks', { ...search, ...page });
+    const { value } = await exchange.call('searchLinks', { status: liveStatuses, ...search, ...page });
     total ??= value.total ?? 0;
     if (Math.min(total, end) > scanMaxLinks)
       throw new ServiceError(

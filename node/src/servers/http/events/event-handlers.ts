@@ -4,17 +4,16 @@ import type { eventOperations } from '@shortlink/api/resources/events.ts';
 import { eventsOfPerson } from '../../../services/access/address-keys.ts';
 import type { KeyStores } from '../../../services/access/address-keys.ts';
 import type { EventService } from '../../../services/events/events.ts';
-import { codeFilter, orWarning } from '../../../services/links/fields/link-filters.ts';
+import { codeFilter } from '../../../services/links/fields/link-filters.ts';
 import { eventJson } from '../../shared/event-json.ts';
-import { withFilterWarnings } from '../links/filter-warnings.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function eventHandlers(service: EventService, stores: KeyStores): Handlers<typeof eventOperations> {
   return {
-    listEvents: withFilterWarnings(async (input, { options }) => {
+    listEvents: async (input, { options }) => {
       const { code, actor, type: types, since: sinceMs, order, limit, cursor } = input;
       const query = {
-        code: code && orWarning(code, codeFilter, options),
+        code: code && codeFilter(code),
         actor,
         matches: input.user === undefined ? undefined : await eventsOfPerson(stores, input.user, options),
         types,
@@ -25,6 +24,6 @@ export function eventHandlers(service: EventService, stores: KeyStores): Handler
       };
       const page = await service.list(query, options);
       return { ...page, events: page.events.map(eventJson), nextCursor: page.more ? page.cursor : undefined };
-    }),
+    },
   };
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// On every route, a filter value is normalized, or causes a warning if it could never match as typed.
+// On every route, a filter value is normalized, or is rejected if it could never match as typed.
 import type { Api } from '@shortlink/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { adminToken as token, startApi } from '../../testing/api-fixture.ts';
@@ -47,12 +47,30 @@ test.each([
 });
 
 test.each(['country=EN', 'browser=other', 'browser=,', 'source=my newsletter', 'referrer=192.0.2.1'])(
-  '%s selects nothing, with a warning, in statistics, exports and shared reports',
+  '%s is rejected in statistics, exports and shared reports',
   async (query) => {
-    const warnings = [expect.stringContaining(query.replace(/=.*/, ''))];
-    for (const { body } of [await get(`clicks?${query}`), await readShared(query)])
-      expect(body).toMatchObject({ period: { clicks: 0 }, warnings });
-    expect((await get(`clicks:export?${query}`)).body).toMatchObject({ links: [{ clicks: 0 }], warnings });
+    for (const response of [await get(`clicks?${query}`), await get(`clicks:export?${query}`), await readShared(query)])
+      expect(response).toMatchObject({ status: 422, body: { field: query.replace(/=.*/, '') } });
+  },
+);
+
+test.each([
+  ['from=2030-03-10T00:00:00Z&to=2030-03-11T00:00:00Z', 7],
+  ['from=2030-03-09T23:00:00Z&timeZone=Europe/Berlin', 7],
+  ['to=2030-03-10T00:00:00Z', 0],
+  ['to=2030-03-09T23:59:59Z', 0],
+  ['to=2030-03-10T11:59:00Z', 7],
+])('the period %s has %i clicks', async (query, clicks) => {
+  expect((await get(`clicks?${query}`)).body).toMatchObject({ period: { clicks } });
+  expect((await get(`clicks:export?${query}`)).body).toMatchObject({ links: [{ clicks }] });
+});
+
+test.each(['from=2030-03-10T11:00:00Z', 'from=2030-03-09T23:00:00Z', 'to=2030-03-10T06:00:00Z'])(
+  'the time in %s is rejected, because it is within a day',
+  async (query) => {
+    const activity = `clicks:activity?code=sale&${query}`;
+    for (const response of [await get(`clicks?${query}`), await get(`clicks:export?${query}`), await get(activity), await readShared(query)])
+      expect(response).toMatchObject({ status: 422, body: { field: query.replace(/=.*/, '') } });
   },
 );
 
@@ -75,18 +93,8 @@ test.each([
   ['code=https://go.example/sale', ['events', 'shared-reports']],
   ['url=example.com', ['links:search']],
   ['rule=other', ['clicks']],
-])('%s finds nothing, with a warning, in %j', async (query, routes) => {
+])('%s is rejected by %j', async (query, routes) => {
   for (const route of routes) {
-    const response = await get(`${route}?${query}`);
-    expect(response, route).toMatchObject({ status: 200, body: { warnings: [expect.any(String)] } });
-    expect(JSON.stringify(response.body), route).not.toMatch(/"sale"|"spring"|"clicks":[1-9]/);
+    expect((await get(`${route}?${query}`)).status, route).toBe(422);
   }
-});
-
-test.each(['clicks', 'clicks:export'])('the CSV of %s has the warning in a header', async (route) => {
-  const response = await fetch(`${api.origin}/api/v1/${route}?format=csv&browser=東%0Ax`, {
-    headers: { authorization: `Bearer ${token}` },
-  });
-  expect(response.headers.get('x-shortlink-warning')).toContain('no browser is named');
-  expect(await response.text()).toMatch(/^(?:dimension|code),/);
 });

@@ -17,7 +17,6 @@ import type { ImportExportService } from '../../../services/import-export/import
 import type { ImportedLink, ImportedVersion } from '../../../services/import-export/imported-link.ts';
 import type { SearchService } from '../../../services/search/search.ts';
 import type { Handlers } from '../request/handler.ts';
-import { withFilterWarnings } from './filter-warnings.ts';
 import { optionsJson } from './options-json.ts';
 import { filterOf } from './search-handlers.ts';
 
@@ -32,7 +31,7 @@ export function importExportHandlers(
       const isAdmin = principal?.scope === 'admin';
       return { results: await importExport.import(links.map(importedLinkOf), { ...options, ...settings, isAdmin }) };
     },
-    exportLinks: withFilterWarnings(async ({ cursor = '', ...given }, { options, principal }) => {
+    exportLinks: async ({ cursor = '', ...given }, { options, principal }) => {
       const filter = filterOf(given);
       const isAll = Object.values(filter).every((value) => value === undefined);
       const { entries, next } = isAll
@@ -60,7 +59,7 @@ export function importExportHandlers(
         primaryHosts: shortUrls.primaryHosts.size === 0 ? undefined : Object.fromEntries(shortUrls.primaryHosts),
         nextCursor: next,
       };
-    }),
+    },
   };
 }
 

@@ -3,6 +3,7 @@
 import type { searchOperations } from '@shortlink/api/resources/search.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { listedStatuses } from '@shortlink/common/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import type { LinkFilter } from '../../../ports/search-index.ts';
 import type { AttentionService } from '../../../services/attention/attention.ts';
@@ -12,7 +13,6 @@ import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import type { FoundLink, SearchService } from '../../../services/search/search.ts';
 import type { Handlers } from '../request/handler.ts';
-import { withFilterWarnings } from './filter-warnings.ts';
 import { linkJson } from './link-json.ts';
 
 interface Services {
@@ -27,9 +27,9 @@ export function searchHandlers(
   shortUrls: ShortUrls,
 ): Handlers<typeof searchOperations> {
   return {
-    searchLinks: withFilterWarnings(async (input, { options }) => {
+    searchLinks: async (input, { options }) => {
       const { url, disabled, sort, unusedSince, includeClicks, includeLastClick, includeTotal, limit, cursor } = input;
-      const filter = { ...filterOf(input), url: unlessEmpty(url), disabled };
+      const filter = { ...listedOf(input), url: unlessEmpty(url), disabled };
       const order = {
         byClicks: sort === 'clicks',
         byLastClick: sort === 'lastClick',
@@ -62,13 +62,13 @@ export function searchHandlers(
           lastClickAt: optionalTimestamp(lastClicks[i]),
         })),
       };
-    }),
+    },
     listCreators: async ({ limit, ...given }, { options }) =>
-      search.creators({ statuses: filterOf(given).statuses, limit }, options),
-    listTags: withFilterWarnings(async ({ sort, cursor, limit, ...given }, { options }) => {
-      const { creatorId, statuses } = filterOf(given);
+      search.creators({ statuses: listedOf(given).statuses, limit }, options),
+    listTags: async ({ sort, cursor, limit, ...given }, { options }) => {
+      const { creatorId, statuses } = listedOf(given);
       return search.tags({ creatorId, statuses, byClicks: sort === 'clicks', cursor, limit }, options);
-    }),
+    },
   };
 }
 
@@ -89,6 +89,11 @@ export function filterOf({ q, tag = [], creatorId, domain, status = [] }: Filter
     domain: unlessEmpty(domain),
     statuses: status.length === 0 ? undefined : status,
   };
+}
+
+function listedOf(parameters: FilterParameters): LinkFilter {
+  const filter = filterOf(parameters);
+  return { ...filter, statuses: filter.statuses ?? listedStatuses };
 }
 
 export function optionalTimestamp(ms: number | undefined): string | undefined {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts the filters of a query, as people type them, to the names that are stored. A value that can match no visit
-// causes a warning, because zero clicks would look like a result.
+// is rejected, because zero clicks would look like a result.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { FilterOptions } from '../../links/fields/link-filters.ts';
-import { orWarning, tagFilter, urlFilter } from '../../links/fields/link-filters.ts';
+import { tagFilter, urlFilter } from '../../links/fields/link-filters.ts';
 import { referrerHost } from '../../visitors/referrer.ts';
 import { sourceNames, sourceOf } from '../../visitors/sources.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
@@ -14,12 +13,9 @@ const valuesMax = { tags: 20, browser: 50, referrer: 50, source: 50 } as const;
 const unofficialCountry = /^(?:A[AP]|Q[M-Z]|X[A-Z]|ZZ)$/;
 
 /** @throws ServiceError invalid */
-export async function withStoredNames<Query extends ClickFilter & LinkSelector>(
-  query: Query,
-  options: FilterOptions,
-): Promise<Query> {
+export async function withStoredNames<Query extends ClickFilter & LinkSelector>(query: Query): Promise<Query> {
   const stored = (values: readonly string[] | undefined, convert: (given: string) => string | readonly string[]) =>
-    values?.flatMap((value) => orWarning(value, convert, options));
+    values?.flatMap((value) => convert(value));
   // Loaded on demand, because the parsers are large and this thread has no other use for them.
   const browserNames = query.browser === undefined ? [] : (await import('../../visitors/user-agent.ts')).browserNames;
   return {

@@ -8,7 +8,7 @@ import { LocalDays } from './local-days.ts';
 
 export type Interval = 'hour' | 'day';
 
-/** A calendar date, given as its midnight in UTC, or an instant, which stands for the local day that contains it. */
+/** A calendar date, given as its midnight in UTC, or an instant, which must be a boundary of a local day. */
 export interface DayOrTime {
   readonly ms: number;
   readonly isDate: boolean;
@@ -21,7 +21,7 @@ export interface PeriodQuery {
   readonly interval: Interval;
   /** Defaults to UTC. */
   readonly timeZone?: string | undefined;
-  /** How much earlier the previous period is. Defaults to the days of the period. */
+  /** How much earlier the previous period is. Defaults to the calendar unit that the period is, or else to its days. */
   readonly previousBy?: 'days' | 'week' | 'month' | 'quarter' | 'year' | undefined;
 }
 
@@ -48,12 +48,12 @@ const monthsIn = { month: 1, quarter: 3, year: 12 } as const;
 const utcDays = new LocalDays('UTC');
 
 /** @throws ServiceError invalid */
-export function periodOf({ from, to, interval, timeZone = 'UTC', previousBy }: PeriodQuery, nowMs: number): Period {
+export function periodOf(query: PeriodQuery, nowMs: number): Period {
+  const { from, to, interval, timeZone = 'UTC' } = query;
   const local = new LocalDays(timeZone);
-  const dayOf = ({ ms, isDate }: DayOrTime): number => (isDate ? utcDays : local).dayOf(ms);
   const { usual, max } = periodDays[interval];
-  const end = dayOf(to ?? { ms: nowMs, isDate: false }) + 1;
-  const first = from === undefined ? Math.max(0, end - usual) : dayOf(from);
+  const end = utcDays.dayOf(lastDayOf(query, nowMs).ms) + 1;
+  const first = from === undefined ? Math.max(0, end - usual) : firstDayOf(from, local);
   const days = end - first;
   if (days < 1)
     throw new ServiceError('invalid', `from must not be after ${to === undefined ? 'today' : 'to'}`, { field: 'from' });
@@ -70,6 +70,7 @@ export function periodOf({ from, to, interval, timeZone = 'UTC', previousBy }: P
         : Array.from({ length: Math.ceil((toMs - fromMs) / hourMs) }, (_, i) => fromMs + i * hourMs);
     return { fromMs, toMs, starts: starts.filter((ms) => ms < toMs) };
   };
+  const { previousBy = unitOf({ first, end }) } = query;
   const previous = previousDays({ first, end }, previousBy);
   const today = local.dayOf(nowMs);
   const begunHours = Math.floor((nowMs - local.startOf(today)) / hourMs) + 1;
@@ -80,8 +81,44 @@ export function periodOf({ from, to, interval, timeZone = 'UTC', previousBy }: P
   return { ...intervals({ first, end }), interval, timeZone, previous: intervals(previous, reachedMs) };
 }
 
+/** @throws ServiceError invalid if the time is within a day */
+function firstDayOf({ ms, isDate }: DayOrTime, local: LocalDays): number {
+  if (isDate) return utcDays.dayOf(ms);
+  if (local.startOf(local.dayOf(ms)) !== ms) throw withinDay('from');
+  return local.dayOf(ms);
+}
+
+/**
+ * Returns the date of a period's last day. A time must be the end of a day, or so recent that no later quarter hour has
+ * clicks yet.
+ * @throws ServiceError invalid
+ */
+export function lastDayOf({ to, timeZone = 'UTC' }: Pick<PeriodQuery, 'to' | 'timeZone'>, nowMs: number): DayOrTime {
+  if (to?.isDate === true) return to;
+  const local = new LocalDays(timeZone);
+  const ms = to?.ms ?? nowMs;
+  // Both 23:59:59 and the following midnight end a day.
+  const nextDay = local.dayOf(ms + 1000);
+  const endsDay = to !== undefined && ms <= local.startOf(nextDay);
+  if (!endsDay && ms < nowMs - quarterMs) throw withinDay('to');
+  return { ms: (endsDay ? nextDay - 1 : local.dayOf(ms)) * dayMs, isDate: true };
+}
+
+function withinDay(field: 'from' | 'to'): ServiceError {
+  const message = `${field} must be a date, such as 2030-01-31, or a midnight in timeZone, because a period consists of whole days`;
+  return new ServiceError('invalid', message, { field });
+}
+
+/** Returns the calendar unit that consists of exactly these days, or else `days`. */
+function unitOf({ first, end }: Days): NonNullable<PeriodQuery['previousBy']> {
+  const start = new Date(first * dayMs);
+  const isUnit = (months: number): boolean =>
+    start.getUTCDate() === 1 && start.getUTCMonth() % months === 0 && monthsBefore(first, -months) === end;
+  return (['month', 'quarter', 'year'] as const).find((unit) => isUnit(monthsIn[unit])) ?? 'days';
+}
+
 /** @throws ServiceError invalid if they would overlap the period */
-function previousDays({ first, end }: Days, by: PeriodQuery['previousBy'] = 'days'): Days {
+function previousDays({ first, end }: Days, by: NonNullable<PeriodQuery['previousBy']>): Days {
   const earlier = (day: number): number => {
     if (by === 'days') return day - (end - first);
     return by === 'week' ? day - 7 : monthsBefore(day, monthsIn[by]);

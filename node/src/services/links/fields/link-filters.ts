@@ -1,28 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Validates the values by which links are filtered. A query with a value that no link can have returns its empty result,
-// on which programs rely, with a warning that reveals the mistake.
+// Validates the values by which links are filtered. A value that no link can have is rejected, because an empty result
+// would look like an answer.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { attributeProblem, normalizeTag } from '@shortlink/common/link-attributes.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { knownCode } from './link-codes.ts';
 
 export interface FilterOptions {
-  /** Receives the reason why a filter value can match nothing. */
+  /** Receives what the reader of a result should know about it. */
   readonly onWarning?: ((message: string) => void) | undefined;
-}
-
-/** Returns the stored form of a filter value. If `convert` rejects it, warns and returns the value as it was given. */
-export function orWarning<Stored>(
-  given: string,
-  convert: (given: string) => Stored,
-  { onWarning }: FilterOptions,
-): Stored | string {
-  try {
-    return convert(given);
-  } catch (error) {
-    onWarning?.(asServiceError(error).message);
-    return given;
-  }
 }
 
 /** Returns the stored form of a tag. @throws ServiceError invalid */

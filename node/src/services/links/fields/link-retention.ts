@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides how long a deleted or expired link is kept.
-import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isRemoval } from '../../../core/statemachine/rows/link-history.ts';
 import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
 
 export interface LinkRetention {
   /** How long the history of a link is kept. Undefined means no limit. */
   readonly historyMs?: number | undefined;
-  /** How long an expired link is kept, which may be Infinity. Undefined selects the cluster's default. */
+  /** How long an expired link is kept, if there is a limit. */
   readonly keepExpiredMs?: number | undefined;
   /** The value of `clock.holdLinksAfterMs`. If undefined, every retention hold includes links. */
   readonly holdLinksAfterMs?: number | undefined;
@@ -15,27 +14,17 @@ export interface LinkRetention {
 
 const dayMs = 86_400_000;
 
-export function retentionOf(links: { readonly historyDays: number; readonly keepExpiredDays: number | undefined }) {
+export function retentionOf(links: { readonly historyDays: number; readonly keepExpiredDays: number }) {
   const { historyDays, keepExpiredDays: days } = links;
-  const keepExpiredMs = days === undefined ? undefined : days * dayMs || Infinity;
+  const keepExpiredMs = days * dayMs || undefined;
   return { historyMs: historyDays * dayMs, keepExpiredMs };
 }
 
-/** Returns how long an expired link without `expiredUrl` is kept, or undefined if there is no limit. */
-export function expiredKeepMs(map: ClusterMap, { historyMs, keepExpiredMs }: LinkRetention): number | undefined {
-  const keepMs = keepExpiredMs ?? (map.policy.keepsExpiredLinks === true ? Infinity : historyMs);
-  return keepMs === Infinity ? undefined : keepMs;
-}
-
 /** Returns when the link with this latest version is discarded, or undefined if it is live or kept indefinitely. */
-export function keptUntilMs(
-  map: ClusterMap,
-  retention: LinkRetention,
-  { action, timeMs, link }: LinkVersion,
-): number | undefined {
+export function keptUntilMs(retention: LinkRetention, { action, timeMs, link }: LinkVersion): number | undefined {
   if (!isRemoval(action)) return undefined;
   const isKept = action === 'expired';
   if (isKept && link.expiredUrl !== undefined) return undefined;
-  const keepMs = isKept ? expiredKeepMs(map, retention) : retention.historyMs;
+  const keepMs = isKept ? retention.keepExpiredMs : retention.historyMs;
   return keepMs === undefined ? undefined : timeMs + keepMs;
 }

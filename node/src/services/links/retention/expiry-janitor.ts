@@ -21,7 +21,6 @@ import type { QueryOptions, ServiceDependencies } from '../../shared/dependencie
 import type { JobTools } from '../../shared/leader-jobs.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import { failureOf } from '../../shared/result-errors.ts';
-import { expiredKeepMs } from '../fields/link-retention.ts';
 import type { LinkRetention } from '../fields/link-retention.ts';
 import { ColdExpiry } from './cold-expiry.ts';
 
@@ -70,7 +69,7 @@ export class ExpiryJanitor {
     const { shards, clock, retention } = this.#tools;
     const map = shards.map();
     if (map === undefined || isRetentionHeld(map, clock.nowMs())) return;
-    const keepMs = expiredKeepMs(map, retention);
+    const keepMs = retention.keepExpiredMs;
     const isScanDue = !this.#isScanned && map.policy.keepsExpiredLinks !== true;
     const sinceSweepMs = (shard: ShardId): number =>
       Math.abs(clock.nowMs() - (this.#sweptAtMs.get(shard) ?? -Infinity));

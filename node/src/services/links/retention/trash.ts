@@ -20,7 +20,7 @@ export interface TrashQuery {
   readonly creatorId?: string | undefined;
   /** If undefined, both deleted and expired links are listed. */
   readonly reason?: 'deleted' | 'expired' | undefined;
-  /** Whether to include the expired links that are older than the history period. */
+  /** If false, the expired links that are older than the history period are omitted. */
   readonly includeRetained?: boolean | undefined;
   readonly limit: number;
   readonly cursor?: string | undefined;
@@ -49,7 +49,7 @@ export async function listTrash(
   const start = cursor === undefined ? undefined : positionOf(cursor);
   let before = start;
   if (ifCreator !== undefined && creatorId !== ifCreator) return { removals: [], cursor: undefined };
-  const periodMs = query.includeRetained === true ? undefined : context.policy.historyMs;
+  const periodMs = query.includeRetained === false ? context.policy.historyMs : undefined;
   const sinceMs = Math.max(0, Math.floor(context.clock.nowMs() - (periodMs ?? Infinity)));
   const removals: LinkVersion[] = [];
   for (let round = 0; removals.length <= limit; round++) {

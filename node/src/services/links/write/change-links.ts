@@ -19,6 +19,7 @@ import { knownCode } from '../fields/link-codes.ts';
 import { storedExpiry } from '../fields/link-fields.ts';
 import type { CompatibleWrite, OwnerRestriction } from '../fields/link-fields.ts';
 import type { PasswordChange } from '../fields/passwords.ts';
+import { checkCountries } from './country-warnings.ts';
 import type { CreateContext } from './new-links.ts';
 
 export interface LinkChanges extends LinkAttributeChanges, PasswordChange, Pick<CompatibleWrite, 'allowsPastExpiry'> {
@@ -38,6 +39,7 @@ export function updateCommand(
 ): UpdateLink {
   const { expiresAtMs: expiry, disabled, ifRevision } = changes;
   const extension = { attributes: checkAttributes(changes, context.policy.destinations), ifCreator: options.ifCreator };
+  checkCountries(extension.attributes?.rules);
   if (
     changes.url === undefined &&
     extension.attributes === undefined &&

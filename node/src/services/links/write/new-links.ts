@@ -28,6 +28,7 @@ import { domainNameOf } from '../fields/link-domains.ts';
 import { anonymousCreatorId, checkCodeLength, checkCreatorId, storedExpiry } from '../fields/link-fields.ts';
 import type { LinkPolicy, NewLink } from '../fields/link-fields.ts';
 import { exclusiveOption } from '../reuse/link-identity.ts';
+import { checkCountries } from './country-warnings.ts';
 
 export interface CreateContext extends AliasDependencies {
   readonly policy: LinkPolicy;
@@ -56,6 +57,7 @@ export function checkNewLink({ policy, clock, shards }: CreateContext, link: New
   if (creatorId !== undefined) checkCreatorId(creatorId);
   checkValidity({ validFromMs: link.validFromMs, expiresAtMs });
   const attributes = checkAttributes(link, policy.destinations);
+  checkCountries(attributes?.rules);
   const exclusive = link.reuse === true ? exclusiveOption(attributes ?? {}) : undefined;
   if (exclusive !== undefined)
     throw new ServiceError('invalid', `reuse cannot be combined with ${exclusive}`, { field: 'reuse' });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Returns the reasons why the filters of a query can match nothing, together with its result.
+// Returns the warnings of a query, such as that its link is an alias, together with its result.
 import { JsonText, StreamedText } from '../request/handler.ts';
 import type { Context } from '../request/handler.ts';
 import { setWarningHeader } from '../request/warning-header.ts';
@@ -9,7 +9,7 @@ const warningsMax = 10;
 const warningMaxLength = 500;
 
 /** Adds `warnings` to a JSON response. A file has no place for them, so a header has the first. */
-export function withFilterWarnings<Input, Output extends object>(
+export function withQueryWarnings<Input, Output extends object>(
   handle: (input: Input, context: Context) => Promise<Output>,
 ): (input: Input, context: Context) => Promise<Output> {
   return async (input, context) => {

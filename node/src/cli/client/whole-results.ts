@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// A command that reads the search index succeeds only if its result is whole. While the index is being built or is
+// behind, a request is repeated until the timeout.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { caveatTexts } from '@shortlink/common/click-caveats.ts';
+import type { Caveat } from '@shortlink/common/click-caveats.ts';
+
+/** The fields in which a response says that it lacks something. */
+export interface Completeness {
+  readonly complete?: boolean | undefined;
+  readonly truncated?: boolean | undefined;
+  readonly truncatedAt?: string | undefined;
+  readonly unusedCaveat?: string | undefined;
+  readonly caveats?: readonly Caveat[] | undefined;
+}
+
+/** The caveats that mean missing links or clicks, rather than a limit of the stored details. */
+export const omissions: ReadonlySet<Caveat> = new Set(['linksOmitted', 'importsOmitted', 'topLinksIncomplete']);
+const retryAfterMs = 250;
+
+/** Returns the first response that is whole, that cannot become so by waiting, or that arrives after the timeout. */
+export async function awaitWhole<T extends Completeness>(request: () => Promise<T>, timeoutMs: number): Promise<T> {
+  const deadlineMs = performance.now() + timeoutMs;
+  for (;;) {
+    const response = await request();
+    const mayImprove = response.truncated !== true && response.unusedCaveat === undefined;
+    if (whyIncomplete(response) === undefined || !mayImprove || performance.now() + retryAfterMs > deadlineMs)
+      return response;
+    await sleep(retryAfterMs);
+  }
+}
+
+/** @throws CliError if a response lacks something */
+export function requireWhole(...responses: readonly Completeness[]): void {
+  const cause = responses.map(whyIncomplete).findLast((one) => one !== undefined);
+  if (cause !== undefined) throw new CliError('failed', `the result is incomplete: ${cause}`);
+}
+
+function whyIncomplete({ complete, truncated, truncatedAt, unusedCaveat, caveats }: Completeness): string | undefined {
+  if (truncated === true) {
+    const scope = truncatedAt === undefined ? 'older links' : `links created up to ${truncatedAt}`;
+    return `it may lack ${scope}, because the cluster has more links than search.maxLinks; raise that option, or list the links of one owner with link list --creator-id`;
+  }
+  if (complete === false)
+    return unusedCaveat ?? 'the search index is being built or is behind; try again, or raise --timeout';
+  const omission = caveats?.find((caveat) => omissions.has(caveat));
+  return omission && caveatTexts[omission];
+}
