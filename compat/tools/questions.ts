@@ -96,7 +96,9 @@ async function runQuery({ nodes, program }: QueryTarget, question: Query, i: num
   if ('view' in question) return Promise.all(nodes.map(idsOf));
   const node = nodes[i % nodes.length];
   if (node === undefined) throw new Error('there is no node to query');
-  return 'command' in question ? runCommand(program, node, question.command) : callWhenAvailable(node, spelledOut(question));
+  return 'command' in question
+    ? runCommand(program, node, question.command)
+    : callWhenAvailable(node, spelledOut(question));
 }
 
 /** Adds the parameters that a recorded query left to defaults that have changed since, so that it asks the same. */

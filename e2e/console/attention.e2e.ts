@@ -36,7 +36,8 @@ const firstScreens: Record<keyof typeof demoPeople, Problem[]> = {
 beforeEach(async () => {
   await eventually('the sample data', () => /^ready$/m.test(site.cluster.output), patience.timeout);
   // This is the last code that the sample data requests.
-  const codes = async () => (await site.api.listAttention({ view: 'all' })).entries.map((one) => `${one.visitors} ${one.code}`);
+  const codes = async () =>
+    (await site.api.listAttention({ view: 'all' })).entries.map((one) => `${one.visitors} ${one.code}`);
   await eventually('its requests', async () => (await codes()).includes('8 demo-doc'), patience.timeout);
 }, 2 * patience.timeout);
 

@@ -5,18 +5,22 @@ import type { Api } from '@shortlink/client';
 import type { Page } from 'playwright-core';
 import { beforeEach, expect, test } from 'vitest';
 import { runCli } from '../../node/src/cli/testing/fake-io.ts';
+import { eventually } from '../harness/wait.ts';
 import { adminToken, useSite } from './testing/site.ts';
 import { expectCodes, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true, demo: true });
-const patience = { timeout: 120_000 };
+const patienceMs = 120_000;
 
 beforeEach(async () => {
-  await expect.poll(() => site.cluster.output, patience).toMatch(/^ready$/m);
+  await eventually('the demo data', () => /^ready$/m.test(site.cluster.output), patienceMs);
   // This is the last code that the demo requests.
-  const requests = async () => (await site.api.listAttention({ view: 'all' })).entries;
-  await expect.poll(requests, patience).toContainEqual(expect.objectContaining({ code: 'demo-doc', visitors: 8 }));
-}, 2 * patience.timeout);
+  const hasRequests = async (): Promise<boolean> =>
+    (await site.api.listAttention({ view: 'all' })).entries.some(
+      (one) => one.code === 'demo-doc' && one.visitors === 8,
+    );
+  await eventually('its requests', hasRequests, patienceMs);
+}, 2 * patienceMs);
 
 async function open(route: string): Promise<Page> {
   const page = await site.open(route, { timezoneId: 'UTC' });
@@ -61,7 +65,9 @@ test.each([
   expect(figuresOf(await cli(`link stats --period ${period} --previous${flags}`))).toEqual(figuresOf(stats));
   const page = await open(`/overview?days=last-month&tz=UTC${route}`);
   const shown = async (label: string): Promise<number> => {
-    const figure = page.locator('.click-figures > div', { has: page.getByRole('term').getByText(label, { exact: true }) });
+    const figure = page.locator('.click-figures > div', {
+      has: page.getByRole('term').getByText(label, { exact: true }),
+    });
     return Number.parseInt((await figure.getByRole('definition').first().innerText()).replaceAll(',', ''), 10);
   };
   expect([await shown('Clicks'), await shown('Previous period'), await shown('All time')]).toEqual(figuresOf(stats));

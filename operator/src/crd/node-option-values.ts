@@ -36,7 +36,8 @@ export function nodeOptionValues(cluster: ShortLinkCluster): Readonly<Record<str
   const values: Record<string, NodeOptionValue> = {};
   for (const [path, option] of Object.entries(nodeOptions)) {
     const value = toOptionValue(option, valueAt(cluster, path));
-    const fallback = option in formerDefaults ? undefined : toOptionValue(option, nodeDefaults[path] ?? schemaAt(path).default);
+    const fallback =
+      option in formerDefaults ? undefined : toOptionValue(option, nodeDefaults[path] ?? schemaAt(path).default);
     if (value !== undefined && JSON.stringify(value) !== JSON.stringify(fallback)) values[option] = value;
   }
   return values;

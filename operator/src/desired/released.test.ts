@@ -47,7 +47,10 @@ describe('a cluster of release 0.10', () => {
   });
 
   it('passes the former default that it stores, which its nodes would otherwise lose after an upgrade', () => {
-    expect(optionVariables(inputOf('minimal').pod)).toContainEqual({ name: 'SHORTLINK_LINKS_REJECT_OWN_PATH', value: 'false' });
+    expect(optionVariables(inputOf('minimal').pod)).toContainEqual({
+      name: 'SHORTLINK_LINKS_REJECT_OWN_PATH',
+      value: 'false',
+    });
   });
 
   it('gets a new option as an environment variable, which its nodes ignore', () => {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 
 export interface PortOwner {
   readonly pid: number;
@@ -41,7 +42,7 @@ function nameOf(pid: string): string {
   const argv = read(`/proc/${pid}/cmdline`).split('\0');
   const config = argv[argv.indexOf('--config') + 1];
   const isNode = argv.includes('node') && argv.includes('--config') && config !== undefined;
-  return isNode ? `shortlink node --config ${config}` : read(`/proc/${pid}/comm`).trim();
+  return isNode ? `shortlink node --config ${shellWord(config)}` : read(`/proc/${pid}/comm`).trim();
 }
 
 function entries(directory: string): string[] {

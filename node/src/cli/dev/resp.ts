@@ -3,6 +3,7 @@
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { formatHostPort, parseHostPort } from '@shortlink/common/host-port.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { clientOf } from '../client/api-client.ts';
 import { connectable, devHost } from './layout.ts';
 import type { DevNode } from './node-directories.ts';
@@ -36,7 +37,7 @@ export async function createDevCache(nodes: readonly DevNode[], signal: AbortSig
     await client.putCache({ cache: cacheName, body: { sizeBytes, database: 0 } });
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    const advice = `create it with: shortlink cache create ${cacheName} --database 0`;
+    const advice = `create it with: shortlink cache create ${shellWord(cacheName)} --database 0`;
     if (!signal.aborted) io.err(`shortlink: cannot create a cache for Redis clients: ${error.message}; ${advice}`);
   }
 }

@@ -8,6 +8,7 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { defaultDomain, domainLimits } from '@shortlink/common/domains.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import { formatProblem } from '@shortlink/common/options.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { sizeText } from '@shortlink/common/size-text.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { Config } from '../../config/options.ts';
@@ -94,7 +95,7 @@ function destinationOf(load: BulkLoad, domains: DomainList, { into, settings }: 
       if (report === undefined) return { notices };
       const shards = report.shards === 1 ? '1 shard' : `${report.shards} shards`;
       const how = settings.length === 0 ? '' : ', with the same --set flags';
-      const text = `wrote ${shards} (${sizeText(report.chunkBytes)}); create the cluster${how}: shortlink cluster rebuild --from ${into} --data DIR --adopt`;
+      const text = `wrote ${shards} (${sizeText(report.chunkBytes)}); create the cluster${how}: shortlink cluster rebuild --from ${shellWord(into)} --data DIR --adopt`;
       return { notices, written: { text, fields: report } };
     },
   };

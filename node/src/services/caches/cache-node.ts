@@ -4,6 +4,7 @@
 // whose outcome is unknown is never repeated, because an increment could count twice and a late write could restore a
 // deleted value.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { cacheNamed } from '../../core/cluster/caches.ts';
 import type { CacheBatch, CacheReply, CacheRequest, CacheResponse } from '../../ports/cache-peers.ts';
 import type { Timers } from '../../ports/clock.ts';
@@ -28,9 +29,13 @@ export type CacheExecutor = (batch: CacheBatch, options: CallOptions) => Promise
 export type CacheNodeOptions = CacheHostOptions & Omit<HandoverOptions, 'host'> & { readonly timers: Timers };
 
 export function cacheNotFound(name: string): ServiceError {
-  return new ServiceError('notFound', `cache ${name} not found; create it with: shortlink cache create ${name}`, {
-    field: 'cache',
-  });
+  return new ServiceError(
+    'notFound',
+    `cache ${name} not found; create it with: shortlink cache create ${shellWord(name)}`,
+    {
+      field: 'cache',
+    },
+  );
 }
 
 export class CacheNode {

@@ -166,7 +166,10 @@ test('a large selection has the figures that reading every match gives, for any 
 
 test("all-time clicks of all links include imported totals by default, and only the caller's", async () => {
   const { clicks } = await imported();
-  expect(await clicks.stats({ ...day, includeImported: false }, options)).toMatchObject({ allTime: { clicks: 178 }, imported: 59_000 });
+  expect(await clicks.stats({ ...day, includeImported: false }, options)).toMatchObject({
+    allTime: { clicks: 178 },
+    imported: 59_000,
+  });
   const query = { interval: 'day' } as const;
   expect((await clicks.stats(query, options)).allTime.clicks).toBe(59_178);
   expect((await clicks.stats(query, { ...options, ifCreator: 'bob' })).allTime.clicks).toBe(20_022);

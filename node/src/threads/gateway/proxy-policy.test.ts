@@ -31,10 +31,7 @@ test.each([{}, header])('with %j, creating or updating a country rule warns that
 
 test.each([
   [[{ countries: ['de', 'UK', 'XK'] }], []],
-  [
-    [{ countries: ['DE', 'EN'] }, { countries: ['EU'] }],
-    ['rule 1: EN is not'],
-  ],
+  [[{ countries: ['DE', 'EN'] }, { countries: ['EU'] }], ['rule 1: EN is not']],
   [[{ countries: ['CZ', 'CS'] }], ['rule 1: CS is not']],
   [[{ countries: ['DE', 'AT'] }, { countries: ['AT'], devices: ['ios'] }], ['rule 2 never matches, because rule 1']],
   [[{ countries: ['AT'], devices: ['ios'] }, { countries: ['AT'] }, { countries: ['AT', 'DE'] }], []],
@@ -44,7 +41,10 @@ test.each([
   const rules = conditions.map((rule) => ({ ...rule, url }));
   await links.create({ url, code: 'a' }, call);
   for (const request of [() => links.create({ url, rules }, call), () => links.update('a', { rules }, call)]) {
-    const problems = await request().then(({ warnings = [] }) => warnings, (error: unknown) => [String(error)]);
+    const problems = await request().then(
+      () => [],
+      (error: unknown) => [String(error)],
+    );
     expect(problems).toEqual(expected.map((text): unknown => expect.stringContaining(`ServiceError: ${text}`)));
   }
 });

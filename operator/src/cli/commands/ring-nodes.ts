@@ -4,6 +4,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import type { ClusterNode } from '../../plan/observed.ts';
 import type { ClusterCommand } from '../../ports/cluster-api.ts';
 import { isTrue } from '../../reconcile/kube/kube-views.ts';
@@ -63,7 +64,10 @@ export const ringNodeCommands = (connect: Connect) => [
     run: async ({ flags, args, io }) => {
       const result = await send(connect, flags, args.node, ({ id, name, liveness }) => {
         if (liveness === 'alive')
-          throw new CliError('conflict', `${name} is alive; to move its data, run kubectl shortlink drain ${name}`);
+          throw new CliError(
+            'conflict',
+            `${name} is alive; to move its data, run kubectl shortlink drain ${shellWord(name)}`,
+          );
         return { kind: 'markNodeOut', nodeId: id };
       });
       printResult(io, flags.output, result, () => `${result.node} is OUT`);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the messages that describe a loss of quorum, and the machines whose failure would cause a loss of quorum.
 import { shardName } from '@shortlink/common/shard-name.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { claimTemplateName } from '../../desired/pod-volumes.ts';
 import type { Observed, PodState, QuorumLoss } from '../../plan/observed.ts';
 
@@ -52,7 +53,7 @@ function salvageAdvice({ shards, lostVolumes, unavailablePods }: QuorumLoss): re
   const lost = [...lostVolumes.map((claim) => claim.slice(`${claimTemplateName}-`.length)), ...unavailablePods];
   if (lost.length === 0) return [];
   return [
-    `If the missing nodes cannot be recovered, run "kubectl shortlink salvage --lost ${lost.toSorted().join(',')} --dry-run".`,
+    `If the missing nodes cannot be recovered, run "kubectl shortlink salvage --lost ${shellWord(lost.toSorted().join(','))} --dry-run".`,
   ];
 }
 

@@ -5,6 +5,7 @@ import { responseErrorOf } from '@shortlink/client/errors.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
@@ -84,7 +85,7 @@ export const teamDelete = command({
   run: async ({ flags, args, io }) => {
     const name = teamNameOf(args.name) ?? args.name;
     await clientOf(apiOf(flags)).deleteTeam({ name });
-    const advice = `reassign its links with: shortlink link transfer --from team:${name} --to OWNER`;
+    const advice = `reassign its links with: shortlink link transfer --from team:${shellWord(name)} --to OWNER`;
     printResult(io, flags.output, { name }, () => `deleted team ${name}; ${advice}`);
   },
 });

@@ -7,6 +7,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { findUser, idIn, peopleNamed, requireUserId } from '../../client/find-owner.ts';
@@ -64,7 +65,7 @@ export const userMerge = command({
       () => `merged ${from} into ${user.name} (${user.id}), and moved ${counted(movedLinks, 'link')}`,
     );
     if (skippedLinks === 0) return;
-    const advice = `unblock or restore them, and run shortlink user merge ${from} --into ${id}`;
+    const advice = `unblock or restore them, and run shortlink user merge ${shellWord(from)} --into ${shellWord(id)}`;
     printWarnings(io, { warnings: [`${counted(skippedLinks, 'blocked or deleted link')} did not move; ${advice}`] });
   },
 });

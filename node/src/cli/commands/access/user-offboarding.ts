@@ -5,6 +5,7 @@ import { allSharedReports, reportSubject } from '@shortlink/client/shared-report
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { requireUserId } from '../../client/find-owner.ts';
@@ -148,5 +149,5 @@ function withIntegrations(done: string, integrations: UserIntegrations | undefin
 }
 
 function notListed(id: string): string {
-  return `shortlink: warning: could not list their webhooks, service keys and reports; run shortlink user integrations ${id}`;
+  return `shortlink: warning: could not list their webhooks, service keys and reports; run shortlink user integrations ${shellWord(id)}`;
 }

@@ -11,6 +11,7 @@ import { invitationUrl } from '@shortlink/common/invitation-url.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { roles, rolesHelp } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
@@ -74,11 +75,11 @@ function accessWarnings(user: User): readonly string[] {
     ? `${email} is ${statusOf(user)}, but an API key of that address still works`
     : `an API key of ${email} exceeds their role`;
   return [
-    ...ids.map((id) => `${problem}; to revoke it, run shortlink api-key revoke ${id}`),
+    ...ids.map((id) => `${problem}; to revoke it, run shortlink api-key revoke ${shellWord(id)}`),
     ...remainingWebhookIds.map((id) => `the webhook ${id} of ${user.name} still receives events; delete or replace it`),
     ...remainingKeys.map(
       ({ name, id }) =>
-        `the service key ${name} has more access than ${user.name}, who may know it; run shortlink api-key revoke ${id}, or keep it with api-key detach`,
+        `the service key ${name} has more access than ${user.name}, who may know it; run shortlink api-key revoke ${shellWord(id)}, or keep it with api-key detach`,
     ),
   ];
 }
@@ -93,10 +94,12 @@ function entryWarnings(user: User, users: readonly User[]): readonly string[] {
     .map((other) => `${id} and ${other.id} share an address; if both are ${email}, ${duplicateAdvice(user, other)}`);
   if (user.invited === true && user.emailOutdated === true && !user.disabled)
     warnings.push(
-      `${id} follows a SCIM account that no longer has the address ${email}, so deactivating another account with that address leaves their access; if they have left, run shortlink user disable ${id}, and if they were renamed, merge them with their new entry`,
+      `${id} follows a SCIM account that no longer has the address ${email}, so deactivating another account with that address leaves their access; if they have left, run shortlink user disable ${shellWord(id)}, and if they were renamed, merge them with their new entry`,
     );
   if (unfinishedMerge !== undefined)
-    warnings.push(`a merge into ${name} was interrupted; run shortlink user merge ${unfinishedMerge} --into ${id}`);
+    warnings.push(
+      `a merge into ${name} was interrupted; run shortlink user merge ${shellWord(unfinishedMerge)} --into ${shellWord(id)}`,
+    );
   if (invitationInvalid === true)
     warnings.push(
       `the invitation of ${email} is invalid, because its issuer has lost access; repeat shortlink user invite`,
@@ -108,7 +111,7 @@ function duplicateAdvice(user: User, other: User): string {
   const replacement = replacementOf(user, other);
   if (replacement === undefined) return 'see shortlink user merge --help';
   const { former, current } = replacement;
-  return `run shortlink link transfer --from person:${former.id} --to person:${current.id}, and then shortlink user delete ${former.id}`;
+  return `run shortlink link transfer --from person:${shellWord(former.id)} --to person:${shellWord(current.id)}, and then shortlink user delete ${shellWord(former.id)}`;
 }
 
 function statusOf({ deactivated, disabled, pending, addressKeys = [] }: User): string {
@@ -156,7 +159,7 @@ export const userInvite = command({
     if (known !== undefined && flags.adopt && known.creatorId === undefined)
       throw new CliError(
         'conflict',
-        `${email} is already a user; run shortlink user merge ${email} --into ${known.id}`,
+        `${email} is already a user; run shortlink user merge ${shellWord(email)} --into ${shellWord(known.id)}`,
       );
     const isReturning = known?.providerGone === true;
     if (isReturning && role === undefined)
@@ -195,7 +198,7 @@ function printAdoption(io: Io, { userId, adopted, adoptable, warnings }: Invitat
   if (adopted !== undefined) io.err(`note: they get ${describeHoldings(adopted)} from their address`);
   printWarnings(io, { warnings });
   for (const id of adoptable?.creatorIds ?? [])
-    io.err(`note: to give them what ${id} owns, run shortlink user merge ${id} --into ${userId}`);
+    io.err(`note: to give them what ${id} owns, run shortlink user merge ${shellWord(id)} --into ${shellWord(userId)}`);
 }
 
 export const userUpdate = command({

@@ -7,6 +7,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { datesOf } from '../../../services/clicks/export/export-context.ts';
 import { clientOf, queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
@@ -112,7 +113,7 @@ async function printNotes(client: Methods, io: Io, report: SharedReport): Promis
   const domains = (await spannedDomains(client, [report])).get(report.id);
   if (domains !== undefined)
     io.err(
-      `note: its links are on several domains (${domains.join(', ')}); to limit it to one, run: shortlink report update ${report.id} --domain HOST`,
+      `note: its links are on several domains (${domains.join(', ')}); to limit it to one, run: shortlink report update ${shellWord(report.id)} --domain HOST`,
     );
 }
 

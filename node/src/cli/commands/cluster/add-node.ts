@@ -5,6 +5,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { textOf } from '@shortlink/common/cli/json.ts';
 import type { OptionValue } from '@shortlink/common/option-values.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { checkNodeName, checkReachableAddress } from '../../../config/addresses.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { readCluster } from '../../client/read-cluster.ts';
@@ -85,7 +86,7 @@ function addDevNode(plan: { data: string; settings: GivenOptions; output: 'table
   const created = createNodes(existing, { data: plan.data, indexes, basePort: undefined, settings: plan.settings }, io);
   for (const node of created) {
     const value = { name: node.name, config: node.configFile };
-    printResult(io, plan.output, value, () => `start it: shortlink node --config ${node.configFile}`);
+    printResult(io, plan.output, value, () => `start it: shortlink node --config ${shellWord(node.configFile)}`);
   }
 }
 
@@ -97,5 +98,5 @@ function writeNew(file: string, text: string, io: Io): void {
       cause,
     });
   }
-  io.out(`start it: shortlink node --config ${file}`);
+  io.out(`start it: shortlink node --config ${shellWord(file)}`);
 }

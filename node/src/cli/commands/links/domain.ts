@@ -7,6 +7,7 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { defaultDomain, domainLimits, hostsOf, restrictionsMax } from '@shortlink/common/domains.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
@@ -85,7 +86,7 @@ export const domainAdd = command({
     if ((await findDomain(client, name)) !== undefined)
       throw new CliError(
         'conflict',
-        `the domain ${name} already exists; change it with: shortlink domain update ${name}`,
+        `the domain ${name} already exists; change it with: shortlink domain update ${shellWord(name)}`,
       );
     const links = await countLinks(client, defaultDomain);
     const domain = await putDomain(client, { name, aliases: [] }, flags);
@@ -172,7 +173,7 @@ export const domainRemove = command({
     if (links !== 0) {
       const effect = retired.length === 0 ? ', and its hosts now serve the default domain' : '';
       io.err(
-        `shortlink: warning: ${linksText(links)} of ${name} stopped resolving${effect}; to serve them again, run: shortlink domain add ${name}`,
+        `shortlink: warning: ${linksText(links)} of ${name} stopped resolving${effect}; to serve them again, run: shortlink domain add ${shellWord(name)}`,
       );
     }
     for (const { host } of retired) io.err(retiredNotice(host, name));
@@ -205,7 +206,7 @@ async function mentionWwwHost(client: Methods, io: Io, { name, primaryHost = nam
   const { domains, retiredHosts = [] } = await client.listDomains();
   if (domains.flatMap(hostsOf).includes(host) || retiredHosts.some((one) => one.host === host)) return;
   io.err(
-    `${host} serves the default domain; if it points to the cluster, run: shortlink domain update ${name} --alias ${[...aliases, host].join(',')}`,
+    `${host} serves the default domain; if it points to the cluster, run: shortlink domain update ${shellWord(name)} --alias ${shellWord([...aliases, host].join(','))}`,
   );
 }
 
@@ -219,7 +220,7 @@ function linksText(count: number | undefined): string {
 }
 
 function retiredNotice(host: string, domain: string): string {
-  return `${host} is retired from the domain ${domain}, and returns 404; to let it serve other links, run: shortlink domain release ${host}`;
+  return `${host} is retired from the domain ${domain}, and returns 404; to let it serve other links, run: shortlink domain release ${shellWord(host)}`;
 }
 
 /** Omits the prefixes. */

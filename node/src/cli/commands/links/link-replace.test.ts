@@ -132,6 +132,20 @@ test('changes nothing if the undo file exists, the input is invalid or the searc
   expect(await cli('link', 'replace', 'old.example', '/a')).toMatchObject({ exitCode: 2 });
   const find = search.links.bind(search);
   vi.spyOn(search, 'links').mockImplementation(async (...args) => ({ ...(await find(...args)), complete: false }));
-  expect(await cli(...replace, '--timeout', '300ms')).toMatchObject({ exitCode: 1, err: expect.stringContaining('incomplete') });
+  expect(await cli(...replace, '--timeout', '300ms')).toMatchObject({
+    exitCode: 1,
+    err: expect.stringContaining('incomplete'),
+  });
   expect(await urls()).toEqual({ a: oldUrl });
+});
+
+test('quotes the printed undo command, and an undo that skips a link fails', async () => {
+  const { api, cli, create, input } = await setUp();
+  await create('a');
+  const file = `${input} Q1`;
+  expect((await cli('link', 'replace', 'old.example', 'new.example', '--undo-file', file)).err).toContain(
+    `--undo '${file}'`,
+  );
+  await api.updateLink({ code: 'a', body: { url: 'https://new.example/edited' } });
+  expect(await cli('link', 'replace', '--undo', file)).toMatchObject({ exitCode: 1 });
 });

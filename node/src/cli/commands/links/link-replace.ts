@@ -21,6 +21,7 @@ import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { counted } from '@shortlink/common/plural.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { isForbidden, queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
@@ -93,7 +94,7 @@ export const linkReplace = command({
     const file = undo === undefined && edits.length > 0 ? (flags['undo-file'] ?? defaultUndoFile()) : undefined;
     if (file !== undefined) {
       createUndoFile(file, edits);
-      io.err(`To undo this, run: shortlink link replace --undo ${file}`);
+      io.err(`To undo this, run: shortlink link replace --undo ${shellWord(file)}`);
     }
     const { changed, failures } = await applyAll(client, edits, file, io);
     const verb = undo === undefined ? 'changed' : 'restored';

@@ -7,6 +7,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import { variableOf } from '../../../config/load.ts';
 import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';
 import type { RebuildRequest } from '../../../offline/cluster-rebuild.ts';
@@ -194,6 +195,6 @@ function reportText(
       : [
           `The old cluster used authentication, so the new one does too. Its admin token is in ${report.adminTokenFile}.`,
         ]),
-    `Start it: shortlink dev --data ${data}`,
+    `Start it: shortlink dev --data ${shellWord(data)}`,
   ].join('\n\n');
 }

@@ -92,6 +92,6 @@ function nextStep(
       : '';
   return (
     `${copy}Create the new cluster, and keep the old volumes until you have checked it:\n` +
-    `shortlink cluster rebuild --from ${shellWord(first?.url ?? 'URL')} --cluster ${clusterId} --data DIR${set.join('')}`
+    `shortlink cluster rebuild --from ${shellWord(first?.url ?? 'URL')} --cluster ${shellWord(clusterId)} --data DIR${set.join('')}`
   );
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prevents an empty cluster from forming where another cluster's data is stored. Such a cluster is usually started by
 // mistake after a disaster. It would reuse the codes of the lost links, and its backups would become the newest ones.
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import type { FormationGuard } from '../../../ports/formation-guard.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
@@ -67,7 +68,7 @@ function guardOf(
 function clusterRejection(url: string, cluster: string): string {
   return (
     `${rejectionPrefix}: the object store ${url} already contains cluster ${cluster}. To restore it, run: ` +
-    `shortlink cluster rebuild --from ${url} --data DIR. For a single configured node, as with Docker Compose, stop ` +
+    `shortlink cluster rebuild --from ${shellWord(url)} --data DIR. For a single configured node, as with Docker Compose, stop ` +
     'the node and run shortlink cluster rebuild-volume with its configuration. On Kubernetes, add ' +
     'bootstrap.fromObjectStore: {} to the spec of the ShortLinkCluster. To create a separate cluster, ' +
     'use another prefix in objectStore.url'
@@ -77,7 +78,7 @@ function clusterRejection(url: string, cluster: string): string {
 function backupRejection(url: string, owner: string): string {
   return (
     `${rejectionPrefix}: the backup store ${url} contains backups of ${owner}. To restore the newest, run: ` +
-    `shortlink cluster rebuild --from ${url} --backup latest --data DIR. With Docker Compose, follow "Restore a ` +
+    `shortlink cluster rebuild --from ${shellWord(url)} --backup latest --data DIR. With Docker Compose, follow "Restore a ` +
     'backup" in docs/operations/compose.md. On Kubernetes, update the ShortLinkCluster with ' +
     `bootstrap.fromObjectStore: { url: ${url}, backup: latest } in its spec. To start without data, use another ` +
     'backup.url, or set backup.allowOtherClusters (BACKUP_ALLOW_OTHER_CLUSTERS with Docker Compose) to true'

@@ -116,7 +116,10 @@ test('the requests of scripts count only in the view all, which is the default f
   expect(await listed(api, 'mine')).toEqual(['3 txet addAlias']);
   expect(await listed(api, 'unknownCodes')).toEqual(['3 before createLink']);
   expect(await api.listAttention({})).toMatchObject({ view: 'mine', entries: { length: 1 } });
-  expect(await (await clientOf('vi', 'viewer')).listAttention({})).toMatchObject({ view: 'all', entries: { length: 4 } });
+  expect(await (await clientOf('vi', 'viewer')).listAttention({})).toMatchObject({
+    view: 'all',
+    entries: { length: 4 },
+  });
 });
 
 test('unknown codes are listed by domain, and all are listed while there are no suggestions', async () => {

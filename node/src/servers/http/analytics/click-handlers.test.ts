@@ -298,7 +298,9 @@ test('after a transfer, an owner has the clicks of its current links, or on requ
     period: { clicks: 4 },
     coverage: { basis: 'history', links: 2, linkClicks: 7 },
   });
-  expect(clickCsv(await get('clicks?creatorId=bob&currentLinks=false&top=1'))).toContain('\nunlisted,clicksOfOtherLinks,3\r');
+  expect(clickCsv(await get('clicks?creatorId=bob&currentLinks=false&top=1'))).toContain(
+    '\nunlisted,clicksOfOtherLinks,3\r',
+  );
   expect(await get('clicks?creatorId=ann&currentLinks=true')).toMatchObject({ total: 0 });
 });
 

@@ -100,7 +100,9 @@ test('a link whose clicks are past the retention is unused only as far back as t
   expect(await unused('2030-03-01')).toEqual(['b,c,d', true]);
   expect(await unused('2026-01-01')).toEqual(['d', false]);
   const shorter = serviceWith({ keepDays: 10 });
-  const page = await shorter.unusedLinks({ limit: 9, omitNew: false }, Date.parse('2030-03-01'), { deadlineMs: Infinity });
+  const page = await shorter.unusedLinks({ limit: 9, omitNew: false }, Date.parse('2030-03-01'), {
+    deadlineMs: Infinity,
+  });
   expect(page).toMatchObject({ links: { length: 2 }, complete: false });
 });
 

@@ -69,7 +69,12 @@ test.each(['from=2030-03-10T11:00:00Z', 'from=2030-03-09T23:00:00Z', 'to=2030-03
   'the time in %s is rejected, because it is within a day',
   async (query) => {
     const activity = `clicks:activity?code=sale&${query}`;
-    for (const response of [await get(`clicks?${query}`), await get(`clicks:export?${query}`), await get(activity), await readShared(query)])
+    for (const response of [
+      await get(`clicks?${query}`),
+      await get(`clicks:export?${query}`),
+      await get(activity),
+      await readShared(query),
+    ])
       expect(response).toMatchObject({ status: 422, body: { field: query.replace(/=.*/, '') } });
   },
 );

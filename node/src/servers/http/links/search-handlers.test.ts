@@ -101,6 +101,8 @@ test('a member sees only their own links and tags, and a viewer sees all', async
   expect(await asMember('/api/v1/links:export?creatorId=bob')).toEqual({ links: [] });
   expect(await asMember('/api/v1/tags')).toMatchObject({ tags: ['ann', 'shared'].map((tag) => ({ tag, count: 1 })) });
   expect(await asMember('/api/v1/creators')).toMatchObject({ creators: [{ creatorId: 'ann', count: 1 }] });
-  expect(await asViewer('/api/v1/creators?status=active')).toMatchObject({ creators: [{ creatorId: 'ann' }, { creatorId: 'bob' }] });
+  expect(await asViewer('/api/v1/creators?status=active')).toMatchObject({
+    creators: [{ creatorId: 'ann' }, { creatorId: 'bob' }],
+  });
   expect(await asViewer('/api/v1/tags?limit=1')).toMatchObject({ tags: [{ tag: 'shared', count: 2 }] });
 });

@@ -2,6 +2,7 @@
 // Validates the domains in requests.
 import { domainLimits, findDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import type { Domain } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import { readMap } from '../../shared/call-admin.ts';
@@ -23,7 +24,7 @@ export async function requireDomain(shards: Shards, name: string, options: CallO
   const role = owner?.aliases.includes(name) === true ? 'an alias' : 'a host, but a code has the name of its domain';
   const message =
     owner === undefined
-      ? `the domain ${name} is not configured; add it with: shortlink domain add ${name}`
+      ? `the domain ${name} is not configured; add it with: shortlink domain add ${shellWord(name)}`
       : `${name} is ${role}; use the domain ${owner.name}`;
   throw new ServiceError('invalid', message, { field: 'domain' });
 }
