@@ -53,7 +53,7 @@ export function TeamDialog({
           throw new Error(team ? 'someone else has changed this team; open it again' : 'this team already exists');
         if (!hasStatus(error, 409)) throw error;
         setUsedName(name);
-        throw new Error((error as Error).message.replace(/; confirm.*/, '; confirm, or choose another name'));
+        throw new Error(`${(error as Error).message}; confirm, or choose another name`);
       });
     if (warnings !== undefined) showToast({ text: `Saved the team, but ${warnings.join('; ')}`, isError: true });
   };

@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replaces the CLI flags in the error message of a failed restore with the corresponding ShortLinkCluster fields,
-// because Kubernetes users set fields instead of flags.
+import type { SettingNames } from '../../engine/recovery/restore/rebuild-context.ts';
 
-const fields: Readonly<Record<string, string>> = {
-  cluster: 'clusterID',
-  from: 'url',
-  at: 'at',
-  backup: 'backup',
-  copy: 'copy',
-  adopt: 'mode: Adopt',
-  again: 'again',
-  discard: 'discard',
-  'take-over': 'takeOver',
-  'skip-damaged': 'skipDamaged',
+/** Kubernetes users set these fields of a ShortLinkCluster instead of flags. */
+export const bootstrapFields: SettingNames = {
+  cluster: 'fromObjectStore.clusterID',
+  from: 'fromObjectStore.url',
+  at: 'fromObjectStore.at',
+  backup: 'fromObjectStore.backup',
+  copy: 'fromObjectStore.copy',
+  adopt: 'fromObjectStore.mode: Adopt',
+  again: 'fromObjectStore.again',
+  discard: 'fromObjectStore.discard',
+  takeOver: 'fromObjectStore.takeOver',
+  skipDamaged: 'fromObjectStore.skipDamaged',
 };
-const flagPattern = new RegExp(`(?<![\\w-])--(${Object.keys(fields).join('|')})(?![\\w-])`, 'g');
-
-export function withBootstrapFields(message: string): string {
-  return message.replaceAll(flagPattern, (_flag, name: string) => `fromObjectStore.${fields[name]}`);
-}

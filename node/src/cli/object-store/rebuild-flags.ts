@@ -6,6 +6,8 @@ import { bucketServiceOf, isSameObjectStore } from '@shortlink/common/object-sto
 import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
 import { backupStoreSettings } from '../../config/backup-options.ts';
 import type { Config } from '../../config/options.ts';
+import { flagNames } from '../../engine/recovery/restore/rebuild-context.ts';
+import type { SettingNames } from '../../engine/recovery/restore/rebuild-context.ts';
 import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
 import { parseRestoreTime } from './restore-time.ts';
 
@@ -66,21 +68,29 @@ type Choice = Pick<
  * Validates the flags and returns the restore source and mode. `config` is the configuration of a new node.
  * @throws CliError
  */
-export function rebuildChoice(flags: RawValues<typeof rebuildFlags>, url: string, config: Config): Choice {
+export function rebuildChoice(
+  flags: RawValues<typeof rebuildFlags>,
+  url: string,
+  config: Config,
+  names: SettingNames = flagNames,
+): Choice {
   const { cluster, at, backup, copy, adopt, again } = flags;
   if (at !== undefined && backup !== undefined)
-    throw new CliError('usage', '--at cannot be combined with --backup, because a backup holds a single point in time');
+    throw new CliError(
+      'usage',
+      `${names.at} cannot be combined with ${names.backup}, because a backup holds a single point in time`,
+    );
   if (adopt && (at !== undefined || backup !== undefined || copy))
-    throw new CliError('usage', '--adopt cannot be combined with --at, --backup or --copy');
+    throw new CliError('usage', `${names.adopt} cannot be combined with ${names.at}, ${names.backup} or ${names.copy}`);
   const takeOver = flags['take-over'];
-  if (takeOver && copy) throw new CliError('usage', '--take-over cannot be combined with --copy');
+  if (takeOver && copy) throw new CliError('usage', `${names.takeOver} cannot be combined with ${names.copy}`);
   // The objectStore.* options cannot describe a source at another storage service, so the backup.* options do.
   const [source, target] = [url, config.objectStore.url].map(bucketServiceOf);
   const isOtherService = source !== undefined && target !== undefined && source !== target;
   const from =
     backup !== undefined || isOtherService ? backupStoreSettings(config, url) : { ...config.objectStore, url };
   if ((copy || backup !== undefined) && isSameObjectStore(from, config.objectStore)) {
-    const flag = backup === undefined ? '--copy' : '--backup';
+    const flag = backup === undefined ? names.copy : names.backup;
     throw new CliError('usage', `${flag} requires an objectStore.url for the new cluster that differs from ${url}`);
   }
   const atMs = at === undefined ? undefined : parseRestoreTime(at);

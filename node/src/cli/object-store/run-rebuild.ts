@@ -9,7 +9,8 @@ import { linkRollbackWarning } from '@shortlink/common/salvage/rollback-warning.
 import type { LinkCount } from '../../engine/recovery/restore/count-links.ts';
 import type { OtherCluster } from '../../engine/recovery/restore/other-clusters.ts';
 import type { RebuildReport } from '../../engine/recovery/restore/rebuild-cluster.ts';
-import { RebuildError } from '../../engine/recovery/restore/rebuild-context.ts';
+import { flagNames, RebuildError } from '../../engine/recovery/restore/rebuild-context.ts';
+import type { SettingNames } from '../../engine/recovery/restore/rebuild-context.ts';
 import type { RestoreSummary } from '../../engine/recovery/restore/restore-summary.ts';
 import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
@@ -20,6 +21,7 @@ import { undoneParagraphs } from './undone-text.ts';
 export async function runRebuild<Result>(
   io: Io,
   rebuild: (output: Pick<RebuildRequest, 'onProgress' | 'onWarning'>) => Promise<Result>,
+  names: SettingNames = flagNames,
 ): Promise<Result> {
   try {
     return await rebuild({
@@ -27,7 +29,7 @@ export async function runRebuild<Result>(
       onWarning: (warning) => io.err(`shortlink: warning: ${warning}`),
     });
   } catch (error) {
-    if (error instanceof RebuildError) throw new CliError('failed', error.message, { cause: error });
+    if (error instanceof RebuildError) throw new CliError('failed', error.explain(names), { cause: error });
     if (error instanceof ObjectStoreError)
       throw new CliError(error.retryable ? 'unavailable' : 'failed', error.message, { cause: error });
     throw error;

@@ -55,8 +55,9 @@ export const teamSet = command({
     // Writing back a list that has changed since it was read could restore a removed member.
     const ifRevision = flags.group.length > 0 && flags.member.length > 0 ? undefined : (before?.revision ?? 0);
     const team = await client.setTeam({ name, body, ifRevision }).catch((error: unknown) => {
-      if (!(error instanceof CliError) || responseErrorOf(error)?.field !== 'adopt') throw error;
-      throw new CliError('conflict', error.message.replace(/ \(adopt\)$/, '').replace('with adopt', 'with --adopt'));
+      const response = responseErrorOf(error);
+      if (response?.field !== 'adopt') throw error;
+      throw new CliError('conflict', `${response.message}; confirm with --adopt, or choose another name`);
     });
     const table = await teamTable(client, [team]);
     printResult(io, flags.output, team, () => table);

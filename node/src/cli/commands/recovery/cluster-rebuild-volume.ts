@@ -6,8 +6,10 @@ import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { options } from '../../../config/options.ts';
 import type { Config } from '../../../config/options.ts';
+import { flagNames } from '../../../engine/recovery/restore/rebuild-context.ts';
+import type { SettingNames } from '../../../engine/recovery/restore/rebuild-context.ts';
 import { configFlag, readNodeFlags } from '../../node-process/node-config.ts';
-import { withBootstrapFields } from '../../object-store/bootstrap-fields.ts';
+import { bootstrapFields } from '../../object-store/bootstrap-fields.ts';
 import { warnOfMissingProtections } from '../../object-store/missing-protections.ts';
 import { volumeOnDisk } from '../../object-store/node-volume.ts';
 import type { NodeVolume } from '../../object-store/node-volume.ts';
@@ -64,11 +66,7 @@ export const clusterRebuildVolumeCommand: Command = {
   ],
   args: [],
   flags: { ...ownFlags, ...options },
-  invoke: async (argv, io) =>
-    rebuildVolume(argv, io, volumeOnDisk).catch((cause: unknown) => {
-      if (!isPod(io) || !(cause instanceof CliError)) throw cause;
-      throw new CliError(cause.exit, withBootstrapFields(cause.message), { cause });
-    }),
+  invoke: async (argv, io) => rebuildVolume(argv, io, volumeOnDisk),
 };
 
 function isPod({ env }: Io): boolean {
@@ -83,7 +81,8 @@ export async function rebuildVolume(
 ): Promise<void> {
   const { flags, config } = readNodeFlags(ownFlags, argv, io);
   const { node, data } = config;
-  const choice = rebuildChoice(flags, sourceUrl(flags, config), config);
+  const names = isPod(io) ? bootstrapFields : flagNames;
+  const choice = rebuildChoice(flags, sourceUrl(flags, config, names), config, names);
   const volume = volumeOf(config, io);
   const isDryRun = flags['dry-run'];
   // An init container repeats its flags at every start, and on every node.
@@ -114,7 +113,7 @@ export async function rebuildVolume(
     policy: { shardReplicas: config.shards.replicas, reuseDeadCodes: config.links.reuseDeadCodes },
   };
   if (isDryRun) {
-    const summary = await runRebuild(io, async (output) => volume.preview({ ...request, ...output }));
+    const summary = await runRebuild(io, async (output) => volume.preview({ ...request, ...output }), names);
     return io.out(reportDryRun(choice, summary, io));
   }
   // With --replace, the volume that an interrupted run left may be outdated, or come from another source.
@@ -124,7 +123,7 @@ export async function rebuildVolume(
   // Only the operator sets this variable.
   const resourceUid = io.env['RESTORE_RESOURCE_UID'];
   const report = await unlessRejected(data.dir, resourceUid, argv, async () =>
-    runRebuild(io, async (output) => volume.build({ ...request, ...output })),
+    runRebuild(io, async (output) => volume.build({ ...request, ...output }), names),
   );
   const oldData = await volume.install(replaces);
   printProblems(report, io);
@@ -144,16 +143,16 @@ export async function rebuildVolume(
 }
 
 /** @throws CliError */
-function sourceUrl(flags: RawValues<typeof ownFlags>, { objectStore, backup }: Config): string {
+function sourceUrl(flags: RawValues<typeof ownFlags>, { objectStore, backup }: Config, names: SettingNames): string {
   if (objectStore.url === '') throw new CliError('usage', 'objectStore.url is required for the new cluster');
   const from = flags.from || (flags.backup === undefined ? objectStore.url : backup.url);
-  if (from === '') throw new CliError('usage', '--backup requires --from or backup.url');
+  if (from === '') throw new CliError('usage', `${names.backup} requires ${names.from} or backup.url`);
   if (flags.adopt && from !== objectStore.url)
-    throw new CliError('usage', '--adopt uses the chunks in place, so objectStore.url must match --from');
+    throw new CliError('usage', `${names.adopt} uses the chunks in place, so objectStore.url must match ${names.from}`);
   if (flags.adopt && flags.replace)
     throw new CliError(
       'usage',
-      '--adopt cannot be combined with --replace, because the previous data needs its chunks',
+      `${names.adopt} cannot be combined with --replace, because the previous data needs its chunks`,
     );
   return from;
 }

@@ -96,7 +96,7 @@ async function deleteOldResponse(store: BackupStore, clusterId: ClusterId): Prom
     if (!(cause instanceof ObjectStoreError)) throw cause;
     const message =
       `cannot determine whether cluster ${clusterId} is still running; allow deletions, or stop its nodes and ` +
-      `pass --take-over: ${cause.message}`;
+      `pass --take-over (takeOver in a ShortLinkCluster): ${cause.message}`;
     throw new ObjectStoreError(cause.kind, message, { cause });
   });
 }

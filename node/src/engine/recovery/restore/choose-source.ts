@@ -55,13 +55,11 @@ export async function chooseCluster(
 ): Promise<ChosenCluster> {
   if (wanted !== undefined) {
     if (await hasManifest(objects, wanted)) return { clusterId: wanted, others: [] };
-    throw new RebuildError(
-      `the object store contains no manifest for cluster ${wanted}; ${await describeContents(objects)}`,
-    );
+    throw await withContents(`the object store contains no manifest for cluster ${wanted}`, objects);
   }
   const { matches, withUploads } = await defaultSources({ objects, codec });
   const [only] = matches;
-  if (only === undefined) throw new RebuildError(`there is nothing to rebuild; ${await describeContents(objects)}`);
+  if (only === undefined) throw await withContents('there is nothing to rebuild', objects);
   const chosen = (clusterId: ClusterId): ChosenCluster => ({
     clusterId,
     others: withUploads.filter((id) => id !== clusterId),
@@ -71,8 +69,9 @@ export async function chooseCluster(
   for (const id of matches) timesMs.set(id, await lastCheckpointMs({ objects, codec }, id));
   const last = matches.find((id) => timesMs.get(id) === Math.max(...timesMs.values()));
   if (last !== undefined && last === backedUp) return chosen(last);
-  const summary = `the object store contains multiple clusters: ${matches.join(', ')}; choose one with --cluster`;
-  throw new RebuildError([summary, ...Array.from(timesMs, ([id, ms]) => describeCluster(id, ms))].join('\n'));
+  const summary = `the object store contains multiple clusters: ${matches.join(', ')}`;
+  const lines = Array.from(timesMs, ([id, ms]) => describeCluster(id, ms));
+  throw new RebuildError((names) => [`${summary}; choose one with ${names.cluster}`, ...lines].join('\n'));
 }
 
 async function lastCheckpointMs(store: BackupStore, clusterId: ClusterId): Promise<number> {
@@ -88,14 +87,17 @@ function describeCluster(clusterId: ClusterId, lastMs: number): string {
     : `cluster ${clusterId} stored its last checkpoint at ${new Date(lastMs).toISOString()}`;
 }
 
-async function describeContents(objects: ObjectStore): Promise<string> {
+/** Returns an error that also says what the object store contains instead. */
+async function withContents(problem: string, objects: ObjectStore): Promise<RebuildError> {
   const ids: ClusterId[] = [];
   for await (const id of clustersIn(objects)) ids.push(id);
-  if (ids.length > 0) return `it contains ${ids.join(', ')}`;
+  if (ids.length > 0) return new RebuildError(`${problem}; it contains ${ids.join(', ')}`);
   const backups = await objects.list({ prefix: backupsPrefix, limit: 1 }, { timeoutMs: listTimeoutMs });
-  return backups.objects.length > 0
-    ? 'this is a backup store, which contains backups; add --backup latest, or the name of one'
-    : 'the object store contains no cluster manifest; check that the URL matches objectStore.url';
+  return new RebuildError((names) =>
+    backups.objects.length > 0
+      ? `${problem}; this is a backup store, which contains backups; add ${names.backup} latest, or the name of one`
+      : `${problem}; the object store contains no cluster manifest; check that the URL matches objectStore.url`,
+  );
 }
 
 /**
@@ -132,20 +134,23 @@ export async function supersedeCluster(
   if (options.again) return by;
   if (elsewhere !== undefined) {
     throw new RebuildError(
-      `a rebuild of cluster ${clusterId} as cluster ${earlier} was already started in ${elsewhere}: continue ` +
-        `there, or rebuild ${clusterId} again with --cluster ${clusterId} --again`,
+      (names) =>
+        `a rebuild of cluster ${clusterId} as cluster ${earlier} was already started in ${elsewhere || `the ${names.from} object store`}: continue ` +
+        `there, or rebuild ${clusterId} again with ${names.cluster} ${clusterId} ${names.again}`,
     );
   }
   if (earlier !== 'unknown' && !(await hasUploads(to.objects, earlier))) {
     if (options.resumes && (await wasCreatedFor(options.nodes, to, earlier))) return by;
     throw new RebuildError(
-      `cluster ${clusterId} was already rebuilt as cluster ${earlier}, whose nodes have not uploaded anything ` +
-        `yet: start them, or rebuild ${clusterId} again with --cluster ${clusterId} --again`,
+      (names) =>
+        `cluster ${clusterId} was already rebuilt as cluster ${earlier}, whose nodes have not uploaded anything ` +
+        `yet: start them, or rebuild ${clusterId} again with ${names.cluster} ${clusterId} ${names.again}`,
     );
   }
   throw new RebuildError(
-    `cluster ${clusterId} was already rebuilt as cluster ${earlier}; rebuild that cluster with --cluster ` +
-      `${earlier}, or rebuild ${clusterId} again with --again`,
+    (names) =>
+      `cluster ${clusterId} was already rebuilt as cluster ${earlier}; rebuild that cluster with ${names.cluster} ` +
+      `${earlier}, or rebuild ${clusterId} again with ${names.again}`,
   );
 }
 
@@ -166,14 +171,15 @@ async function assertStopped(context: RebuildContext, clusterId: ClusterId): Pro
     if ((await context.from.objects.head(name, { timeoutMs: listTimeoutMs })) !== undefined) return;
   if (!(await isRunning(context, clusterId))) return;
   throw new SourceRunningError(
-    `cluster ${clusterId} is still running, and this restore would stop its uploads and backups; stop its nodes ` +
-      'first, restore into another object store with --copy, or replace it anyway with --take-over',
+    (names) =>
+      `cluster ${clusterId} is still running, and this restore would stop its uploads and backups; stop its nodes ` +
+      `first, restore into another object store with ${names.copy}, or replace it anyway with ${names.takeOver}`,
   );
 }
 
 /**
- * Describes the object store that an earlier restore wrote to. Returns undefined if that store is unknown, or is also
- * the target of this restore.
+ * Returns the URL of the object store that an earlier restore wrote to, which is empty for the source. Returns undefined
+ * if that store is unknown, or is also the target of this restore.
  */
 async function otherTarget(
   { from, toUrl = '' }: RebuildContext,
@@ -182,8 +188,7 @@ async function otherTarget(
 ): Promise<string | undefined> {
   const marker = await getDocument(from, { kind: 'superseded', clusterId, name: supersededName(clusterId) });
   const target = marker?.target ?? ((await hasManifest(from.objects, earlier)) ? '' : toUrl);
-  if (target === toUrl) return undefined;
-  return target === '' ? 'the --from object store' : target;
+  return target === toUrl ? undefined : target;
 }
 
 /** Returns whether all of the cluster's nodes are among `nodes`, compared by peer address. */

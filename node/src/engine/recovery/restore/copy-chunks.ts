@@ -68,8 +68,9 @@ async function eachChunk(
   if (damaged.size === 0 || skipDamaged) return damaged;
   const list = [...damaged].map(([name, problem]) => `\n${name}: ${problem}`).join('');
   throw new RebuildError(
-    `${damaged.size} of ${objects.length} chunks are missing or corrupt; restore them from a copy of the bucket, ` +
-      `or pass --skip-damaged, which loses their links and may allow deleted codes to be reused${list}`,
+    (names) =>
+      `${damaged.size} of ${objects.length} chunks are missing or corrupt; restore them from a copy of the bucket, ` +
+      `or pass ${names.skipDamaged}, which loses their links and may allow deleted codes to be reused${list}`,
   );
 }
 

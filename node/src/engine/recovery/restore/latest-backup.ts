@@ -60,13 +60,15 @@ function ambiguity(heads: readonly BackupEntry[], catalog: Catalog): RebuildErro
   const list = heads.map((head) => describe(head, catalog)).join('');
   if (new Set(heads.map(({ clusterId }) => clusterId)).size < heads.length) {
     return new RebuildError(
-      `${heads.length} histories have backups here, because volumes were cloned or reverted; pass a name to ` +
-        `--backup, and compare them first with --dry-run:${list}`,
+      (names) =>
+        `${heads.length} histories have backups here, because volumes were cloned or reverted; pass a name to ` +
+        `${names.backup}, and compare them first with --dry-run:${list}`,
     );
   }
   return new RebuildError(
-    `${heads.length} clusters have backups here, and the newest backup may not be the one that you need; ` +
-      `choose a cluster with --cluster, or pass a name to --backup:${list}`,
+    (names) =>
+      `${heads.length} clusters have backups here, and the newest backup may not be the one that you need; ` +
+      `choose a cluster with ${names.cluster}, or pass a name to ${names.backup}:${list}`,
   );
 }
 

@@ -80,7 +80,8 @@ async function claimCopy({ to, random, clock }: RebuildContext, from: ClusterId)
   for await (const other of clustersIn(to.objects)) {
     if (other !== from && !(await hasUploads(to.objects, other))) continue;
     throw new RebuildError(
-      `--copy requires an object store of its own, but objectStore.url contains cluster ${other}; choose another prefix`,
+      (names) =>
+        `${names.copy} requires an object store of its own, but objectStore.url contains cluster ${other}; choose another prefix`,
     );
   }
   const by = mintClusterId(random);

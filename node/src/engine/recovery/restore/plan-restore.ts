@@ -33,7 +33,7 @@ import type { StoredCluster } from './read-backup.ts';
 import { findBackup, readNamedBackup } from './read-named-backup.ts';
 import { withSalvaged } from './read-salvage.ts';
 import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RebuildContext, SettingNames } from './rebuild-context.ts';
 
 export interface SourceOptions {
   /** The old cluster's ID. It may be undefined if the object store contains only one cluster. */
@@ -85,7 +85,7 @@ export interface RestorePlan {
 /** @throws RebuildError if the restore is impossible or needs the user's decision, or ObjectStoreError. */
 export async function planRestore(context: RebuildContext, options: SourceOptions): Promise<RestorePlan> {
   if (options.hasObjectStore === false && (options.backup !== undefined || options.copy === true))
-    throw new RebuildError('--backup and --copy require objectStore.url for the new cluster');
+    throw new RebuildError((names) => `${names.backup} and ${names.copy} require objectStore.url for the new cluster`);
   await assertNoUnfinishedImport(context.from);
   if (options.backup !== undefined) return planBackup(context, options.backup, options, []);
   // The backups are read first, because a running cluster stores a checkpoint before the backup that contains it.
@@ -107,8 +107,11 @@ export async function planRestore(context: RebuildContext, options: SourceOption
     return { ...plan, notes: [...plan.notes, ...notes, ...(problems.length > 0 ? hints : [])] };
   } catch (error) {
     if (!(error instanceof RebuildError)) throw error;
-    const offers = found.map((head) => `--backup ${head.name} restores ${stateText(head)}`);
-    throw new RebuildError([error.message, ...notes, ...hints, ...offers].join('\n'), { cause: error });
+    const offers = (names: SettingNames): readonly string[] =>
+      found.map((head) => `${names.backup} ${head.name} restores ${stateText(head)}`);
+    throw new RebuildError((names) => [error.explain(names), ...notes, ...hints, ...offers(names)].join('\n'), {
+      cause: error,
+    });
   }
 }
 
@@ -184,18 +187,19 @@ function onlyClusterOf(heads: readonly BackupManifest[]): ClusterId | undefined 
 
 function besideOtherCluster(clusterId: ClusterId): RebuildError {
   return new RebuildError(
-    `the backup store has backups of another cluster than ${clusterId}, which may be an installation that was started ` +
-      `before they were copied here. Choose a backup with --backup, or pass --cluster ${clusterId} to restore the ` +
+    (names) =>
+      `the backup store has backups of another cluster than ${clusterId}, which may be an installation that was started ` +
+      `before they were copied here. Choose a backup with ${names.backup}, or pass ${names.cluster} ${clusterId} to restore the ` +
       'object store. Compare them first with --dry-run',
   );
 }
 
 function undecided({ map, problems }: StoredCluster): RebuildError {
-  const message =
+  const message = (names: SettingNames): string =>
     'the backup store has writes that the object store lacks, as after a volume was damaged, cloned or reverted. To keep ' +
-    `the data that was last running here, pass objectStore.url to --from, and add --cluster ${map.clusterId}. ` +
-    'Choosing another history with --backup discards that data. Compare them first with --dry-run';
-  return new RebuildError([message, ...problems].join('\n'));
+    `the data that was last running here, pass objectStore.url to ${names.from}, and add ${names.cluster} ${map.clusterId}. ` +
+    `Choosing another history with ${names.backup} discards that data. Compare them first with --dry-run`;
+  return new RebuildError((names) => [message(names), ...problems].join('\n'));
 }
 
 export async function readLatest(context: RebuildContext, clusterId: ClusterId): Promise<StoredCluster> {
@@ -240,8 +244,9 @@ function assertComplete({ shards }: StoredCluster, clusterId: ClusterId, others:
   const incomplete = shards.find(({ manifest, checkpoint }) => manifest === undefined || checkpoint === undefined);
   if (incomplete === undefined || others.length === 0) return;
   throw new RebuildError(
-    `cluster ${clusterId} has no usable checkpoint for shard ${incomplete.info.id}, and the object store also ` +
-      `contains ${others.join(', ')}: choose one with --cluster, and add --again if it was rebuilt before`,
+    (names) =>
+      `cluster ${clusterId} has no usable checkpoint for shard ${incomplete.info.id}, and the object store also ` +
+      `contains ${others.join(', ')}: choose one with ${names.cluster}, and add ${names.again} if it was rebuilt before`,
   );
 }
 
@@ -258,14 +263,16 @@ export async function assertConsent(
   if (skipDamaged) return;
   if (lostManifests.length > 0) {
     throw new RebuildError(
-      'shard manifests are missing or corrupt; restore them from a copy of the bucket, or pass --skip-damaged to ' +
+      (names) =>
+        `shard manifests are missing or corrupt; restore them from a copy of the bucket, or pass ${names.skipDamaged} to ` +
         `use older ones, which loses later writes and undoes later deletes\n${lostManifests.join('\n')}`,
     );
   }
   for (const { info } of shards.filter(({ checkpoint }) => checkpoint === undefined)) {
     if (later.length === 0 && (await isNewShard(context, map, info))) continue;
     throw new RebuildError(
-      `the checkpoints of shard ${info.id} are missing or corrupt; restore a backup, or pass --skip-damaged, which ` +
+      (names) =>
+        `the checkpoints of shard ${info.id} are missing or corrupt; restore a backup, or pass ${names.skipDamaged}, which ` +
         `loses all of its rows that were not yet in a chunk and allows their codes to be reused\n${problems.join('\n')}`,
     );
   }

@@ -5,7 +5,7 @@ import { restorableSinceMs } from '../backup/restorable-range.ts';
 import { readBackup } from './read-backup.ts';
 import type { StoredCluster } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { Explanation, RebuildContext } from './rebuild-context.ts';
 
 /** @throws RebuildError if the time is outside the retention window, or ObjectStoreError. */
 export async function readAtTime(
@@ -15,17 +15,20 @@ export async function readAtTime(
 ): Promise<StoredCluster> {
   const sinceMs = await restorableSinceMs(context.from, clusterId);
   const nowMs = context.clock.nowMs();
-  const hint = others.length === 0 ? '' : `; for an earlier cluster (${others.join(', ')}), add --cluster`;
+  const hint: Explanation = (names) =>
+    others.length === 0 ? '' : `; for an earlier cluster (${others.join(', ')}), add ${names.cluster}`;
   if (sinceMs === undefined) {
     throw new RebuildError(
-      `cluster ${clusterId} has no retention window, which requires a backup.windowMs above 0; ` +
-        `omit --at to restore its latest state${hint}`,
+      (names) =>
+        `cluster ${clusterId} has no retention window, which requires a backup.windowMs above 0; ` +
+        `omit ${names.at} to restore its latest state${hint(names)}`,
     );
   }
   if (atMs < sinceMs || atMs > nowMs) {
     throw new RebuildError(
-      `${timeText(atMs)} is outside the retention window of cluster ${clusterId}: choose a time from ` +
-        `${timeText(sinceMs)} to ${timeText(nowMs)}${hint}`,
+      (names) =>
+        `${timeText(atMs)} is outside the retention window of cluster ${clusterId}: choose a time from ` +
+        `${timeText(sinceMs)} to ${timeText(nowMs)}${hint(names)}`,
     );
   }
   const stored = await readBackup(context, clusterId, atMs);

@@ -35,15 +35,14 @@ export async function findBackup(
   const what = isDamaged
     ? `backup ${wanted} is damaged (${manifest.message})`
     : `there is no backup ${name}${cluster === undefined ? '' : ` of cluster ${cluster}`}`;
-  const advice = lines.length === 0 ? await emptyStoreAdvice(context) : `choose one of these:${lines.join('')}`;
-  throw new RebuildError(`${what}; ${advice}`);
-}
-
-async function emptyStoreAdvice({ from }: RebuildContext): Promise<string> {
-  return (await clustersIn(from.objects).next()).done === true
-    ? 'check that --from is the backup.url, and in a versioned bucket, that no delete markers hide the backups ' +
-        '(docs/operations/backup.md#versioned-and-locked-buckets)'
-    : '--from is the object store of a cluster: omit --backup to restore its latest state, or use its backup.url';
+  if (lines.length > 0) throw new RebuildError(`${what}; choose one of these:${lines.join('')}`);
+  const hasCluster = (await clustersIn(context.from.objects).next()).done !== true;
+  throw new RebuildError((names) =>
+    hasCluster
+      ? `${what}; ${names.from} is the object store of a cluster: omit ${names.backup} to restore its latest state, or use its backup.url`
+      : `${what}; check that ${names.from} is the backup.url, and in a versioned bucket, that no delete markers hide the backups ` +
+        '(docs/operations/backup.md#versioned-and-locked-buckets)',
+  );
 }
 
 /**
@@ -76,7 +75,8 @@ export async function readNamedBackup(
   }
   if (problems.length === 0 || skipDamaged) return { map, shards, problems, lostManifests: [] };
   throw new RebuildError(
-    'the backup is damaged; choose another one, or pass --skip-damaged, which loses the rows of these shards that ' +
+    (names) =>
+      `the backup is damaged; choose another one, or pass ${names.skipDamaged}, which loses the rows of these shards that ` +
       `were not yet in a chunk\n${problems.join('\n')}`,
   );
 }

@@ -42,7 +42,7 @@ export function teamHandlers(services: PeopleServices): Handlers<typeof teamOper
         const creatorId = `${teamPrefix}${name}`;
         const use = adopt ? undefined : await findUse(services, creatorId, options);
         if (use === undefined) return;
-        const message = `the creator ID ${creatorId} is already used by ${use}, which would belong to the team; confirm with adopt, or choose another name`;
+        const message = `the creator ID ${creatorId} is already used by ${use}, which the team would have to adopt`;
         throw new ServiceError('conflict', message, { field: 'adopt' });
       };
       const ids = await Promise.all(members.map(async (text) => memberIdOf(services.users, text, options)));
