@@ -9,6 +9,7 @@ export const errorReasons = {
   missingGrant: 'The token lacks a grant that the request needs.',
   indexTruncated: 'An export could lack links because of `search.maxLinks`.',
   editedHere: 'The link of an imported row was created, changed or deleted here, and the row does not reflect that.',
+  codeAssigned: 'An imported row has no code, and its message only says that one was generated or reused.',
   ownHost: 'The destination points to this service.',
 } as const;
 

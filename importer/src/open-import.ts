@@ -20,6 +20,8 @@ import { chooseSeparator, findLayout, headRows, rowsOfTable, score } from './for
 import type { Layout, Reading } from './formats/table.ts';
 import { readSheets } from './formats/workbook.ts';
 import { checkTextSize } from './model/bounds.ts';
+import { advised } from './model/messages.ts';
+import type { Message } from './model/messages.ts';
 import { excerpt, ImportError, jsonLineMaxLength, Notices, rowMaxLength, separators } from './model/source.ts';
 import type {
   Entry,
@@ -61,7 +63,7 @@ interface Parsed {
 
 export interface OpenImport extends Pick<Parsed, 'format' | 'layout' | 'table' | 'sheets'> {
   /** What the user should know about how the file was read. The list grows while the links are read. */
-  readonly notices: () => readonly string[];
+  readonly notices: () => readonly Message[];
   /** Whether the file says that it lacks links, as one page of an API does. This is known once all links are read. */
   readonly isIncomplete: () => boolean;
   /** `onRead` receives the number of bytes read so far. @throws ImportError */
@@ -131,7 +133,7 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
     if (format === 'json' && count === product.pageSize)
       notices.add(`the file may be incomplete: it has ${count} links, which is one page of the API; ${pagesAdvice}`);
   }
-  const allNotices = (): readonly string[] => [...statusNotices(lostStatuses), ...notices.list()];
+  const allNotices = (): readonly Message[] => [...statusNotices(lostStatuses), ...notices.list()];
   return {
     format,
     ...(layout && { layout }),
@@ -149,7 +151,7 @@ function zonesOf(format: FileFormat, { timeZone }: ReadOptions, notices: Notices
   return (precision) => {
     if (precision === 'clock' && format !== 'csv' && format !== 'xlsx' && !timeZone) return undefined;
     if (!timeZone)
-      notices.add(`start and end dates were read in the time zone ${zone.name}; pass --time-zone to override`);
+      notices.add(advised(`start and end dates were read in the time zone ${zone.name}`, 'timeZone', 'to override'));
     return zone;
   };
 }
@@ -325,7 +327,9 @@ async function parseWorkbook({ file, options, notices }: Context): Promise<Parse
     );
   const { name: chosen, table, layout } = best;
   if (names.length > 1 && !wanted)
-    notices.add(`only worksheet ${all.indexOf(best) + 1}, ${excerpt(chosen)}, was read; pass --sheet to read another`);
+    notices.add(
+      advised(`only worksheet ${all.indexOf(best) + 1}, ${excerpt(chosen)}, was read`, 'worksheet', 'to read another'),
+    );
   const countOf = (sheet: typeof best): number =>
     sheet.table.filter(({ line }) => line >= sheet.layout.firstLine).length;
   for (const other of wanted ? [] : all.filter((one) => one !== best && one.layout.mapping.url !== undefined)) {

@@ -37,7 +37,15 @@ async function run(rows: readonly LinkRow[], options: Partial<ImportOptions> = {
   async function* batches(): AsyncGenerator<readonly LinkRow[]> {
     yield rows;
   }
-  return (await runImport(api, batches(), { onConflict: 'skip', dryRun: false, onBatch: () => {}, ...options })).counts;
+  return (
+    await runImport(api, batches(), {
+      onConflict: 'skip',
+      dryRun: false,
+      onBatch: () => {},
+      wording: { adviceFor: () => '' },
+      ...options,
+    })
+  ).counts;
 }
 
 test.each([new TypeError('fetch failed'), rejection(), rejection(undefined, 'missingGrant')])(

@@ -5,6 +5,8 @@ import type { ImportedLink, ImportResult, LinkImport, Methods } from '@shortlink
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { ResponseError } from '@shortlink/client/errors.ts';
 import { responseErrorOf } from '@shortlink/client/errors.ts';
+import { advised, describe } from './model/messages.ts';
+import type { Message, Wording } from './model/messages.ts';
 import type { ReadOptions } from './model/source.ts';
 import { Aliases, linkFinder, targetOf, withoutCopiedOptions } from './rows/aliases.ts';
 import type { Target } from './rows/aliases.ts';
@@ -12,6 +14,7 @@ import { sendAll } from './rows/batches.ts';
 import { DomainChoice } from './rows/link-domains.ts';
 import type { LinkRow } from './rows/link-rows.ts';
 import { sendWithFallback } from './rows/path-fallback.ts';
+import { messageOf } from './rows/result-message.ts';
 import { behaviorOf, RowSources } from './rows/row-sources.ts';
 import { UnknownHosts } from './rows/unknown-hosts.ts';
 
@@ -51,6 +54,7 @@ export interface ImportOptions {
   readonly reread?: (() => AsyncIterable<readonly LinkRow[]>) | undefined;
   /** The host of the default domain, in case the node does not know it. */
   readonly defaultHost?: string | undefined;
+  readonly wording: Wording;
   /** Called after each batch with its rows that need attention. */
   readonly onBatch: (reports: readonly RowReport[], summary: ImportSummary) => Promise<void> | void;
   /** Called for each link that was created or changed, or that already existed. */
@@ -149,7 +153,7 @@ export async function runImport(
         onLink?.(result.code, row.link);
       tally(summary, row, result, options);
       summary.isStopped = result.status === 'conflict' && onConflict === 'fail';
-      reports.push(...reportOf(row, result, summary));
+      reports.push(...reportOf(row, result, summary, options.wording));
     }
     await onBatch(reports, summary);
   };
@@ -212,10 +216,10 @@ function causeOf(error: ResponseError, links: readonly ImportedLink[]): Cause {
 
 function foreignOwner(owner: string | undefined, links: readonly ImportedLink[]): Cause {
   if (owner === undefined) return { culprits: [] };
-  const advice = owner.startsWith('team:') ? `pass --team ${owner.slice('team:'.length)} if you are a member, or ` : '';
   return {
     culprits: links.filter(({ creatorId }) => creatorId === owner),
-    message: `you may not create links for ${JSON.stringify(owner)}; ${advice}pass --columns creatorId= to ignore the column`,
+    reason: 'missingGrant',
+    message: `you may not create links for ${JSON.stringify(owner)}`,
   };
 }
 
@@ -251,7 +255,11 @@ function withHostOfCode(row: Extract<LinkRow, { link: ImportedLink }>, domains: 
   const link = { ...row.link, code: path.join('/') };
   if (domains.ofShortUrl(host) !== undefined)
     return { ...row, mayStartWithHost: false, isRequestPath: true, host, link };
-  const warning = `${host} is not a configured domain, so it became part of the code; if it is a host, pass --columns shortUrl=COLUMN`;
+  const warning = advised(
+    `${host} is not a configured domain, so it became part of the code`,
+    'shortUrlColumn',
+    'if it is a host',
+  );
   return { ...row, mayStartWithHost: false, warnings: [...row.warnings, warning] };
 }
 
@@ -284,15 +292,17 @@ function listed({ count, first }: SomeCodes): string {
 export function changeNotices(
   { changes, editedHere, leftBehind }: ImportSummary,
   keepEdits?: boolean,
-): readonly string[] {
+): readonly Message[] {
   const fields = Array.from(changes, ([field, count]) => `${field} (${count})`);
   const edits = editedHere && `links that were created, changed or deleted here ${listed(editedHere)}`;
   return [
     edits &&
       (keepEdits === false
         ? `the import overwrites ${edits}`
-        : `the import keeps the ${edits}; pass --overwrite-edits to overwrite them`),
-    fields.length === 0 ? undefined : `the file changes these fields of existing links: ${fields.join(', ')}`,
+        : advised(`the import keeps the ${edits}`, 'overwriteEdits', 'to overwrite them')),
+    fields.length === 0
+      ? undefined
+      : { text: `the file changes these fields of existing links: ${fields.join(', ')}`, fields: [...changes.keys()] },
     leftBehind &&
       `an earlier import left links with the same codes on the default domain ${listed(leftBehind)}; delete them if they were a trial`,
   ].filter((notice) => notice !== undefined);
@@ -329,15 +339,16 @@ function isImported(status: RowStatus): boolean {
 
 function reportOf(
   row: LinkRow,
-  { status, code, message, reason, leftBehind }: ImportResult,
+  result: ImportResult,
   { hosts }: ImportSummary,
+  wording: Wording,
 ): readonly RowReport[] {
+  const { status, code, reason, leftBehind } = result;
   const { host, warnings = [] } = row.link !== undefined && isImported(status) ? row : {};
   if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
   const guesses = (row.link && row.guesses?.messages) ?? [];
-  const messages = [...(message === undefined ? [] : [message]), ...(status === 'exists' ? [] : warnings), ...guesses];
+  const own = row.link === undefined ? row.message : messageOf(result, row.link);
+  const message = describe([own, status === 'exists' ? [] : warnings, guesses], wording);
   const marks = { ...(reason === 'editedHere' && { editedHere: true as const }), ...(leftBehind && { leftBehind }) };
-  return messages.length === 0
-    ? []
-    : [{ line: row.line, status, code: code ?? row.link?.code, message: messages.join('; '), ...marks }];
+  return message === '' ? [] : [{ line: row.line, status, code: code ?? row.link?.code, message, ...marks }];
 }

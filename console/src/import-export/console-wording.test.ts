@@ -1,24 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
+import { advised, describe, withoutField } from '@shortlink/importer/model/messages.ts';
 import { expect, test } from 'vitest';
-import { forConsole, noticeForConsole } from './console-wording.ts';
+import { noticeSentences, rowWording } from './console-wording.ts';
 
 test.each([
   [
-    'the existing link differs in url, expiredUrl, and was not changed',
-    'The existing link differs in Destination, Fallback URL, and was not changed',
+    { text: 'the existing link differs in url, expiredUrl, and was not changed', fields: ['url', 'expiredUrl'] },
+    'the existing link differs in Destination, Fallback URL, and was not changed',
   ],
   [
-    'the file changes these fields of existing links: disabled (1), expiresAt (20)',
-    'The file changes these fields of existing links: Status (1), Expires (20)',
+    { text: 'maxVisits must be at least 1', remedies: [withoutField('maxVisits')] },
+    '“Visit limit” must be at least 1; set "Visit limit" to None to ignore the column',
   ],
   [
-    'maxVisits must be at least 1; pass --columns maxVisits= to ignore the column',
-    '“Visit limit” must be at least 1; set the column to None',
+    advised('the expiry "pass --team x" is ambiguous', 'dateOrder'),
+    'the expiry "pass --team x" is ambiguous; set the date order under More settings',
   ],
-])('rewords "%s"', (message, text) => {
-  expect(forConsole(message)).toBe(text);
+  [[{ text: 'the code was generated', isCodeReport: true }, 'the title was shortened'], 'the title was shortened'],
+])('words the message %j', (message, text) => {
+  expect(describe(message, rowWording)).toBe(text);
 });
 
-test('a notice keeps the headings of the file', () => {
-  expect(noticeForConsole('ignored columns: expiredUrl, color')).toBe('Ignored columns: expiredUrl, color');
+test('notices keep the spelling of headings and hosts, and omit the time zone', () => {
+  const notices = [
+    'ignored columns: expiredUrl, color',
+    's.example is not a configured domain',
+    advised('dates were read in the time zone UTC', 'timeZone'),
+    { text: 'the file changes disabled (1), expiresAt (20)', fields: ['disabled', 'expiresAt'] },
+  ];
+  expect(noticeSentences(notices)).toEqual([
+    'Ignored columns: expiredUrl, color.',
+    's.example is not a configured domain.',
+    'The file changes Status (1), Expires (20).',
+  ]);
 });

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The answers to the importer's question about a column.
 import type { Field } from '@shortlink/importer/model/headings.ts';
+import type { Answer } from '@shortlink/importer/model/messages.ts';
 import { indexOfColumn, withAnswer } from '@shortlink/importer/model/questions.ts';
-import type { Answer } from '@shortlink/importer/model/source.ts';
 import type { VNode } from 'preact';
 import { labelOfField } from '../text/field-labels.ts';
 import { Button } from '../ui/button.tsx';
+import { fieldLabels } from './column-labels.ts';
 import { changeImport } from './import-session.ts';
 import type { ImportSession } from './import-session.ts';
-import { fieldLabels } from './import-settings.tsx';
 
 interface Props {
   readonly answers: readonly Answer[];

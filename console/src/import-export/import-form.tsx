@@ -8,7 +8,7 @@ import { capitalize, plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Table } from '../ui/layout.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
-import { forConsole, noticeForConsole } from './console-wording.ts';
+import { capitalizeWord, noticeSentences } from './console-wording.ts';
 import { EncodingChoice } from './encoding-choice.tsx';
 import { downloadRejected, downloadShortUrls } from './files.ts';
 import { ImportAnswers } from './import-answers.tsx';
@@ -40,8 +40,7 @@ const hints: Readonly<Record<string, string>> = {
 
 export function ImportForm({ session }: Props): VNode {
   const { run } = session;
-  // The preview already shows start and end dates in local time.
-  const notices = new Set(run.notices.filter((notice) => !notice.includes('--time-zone')));
+  const notices = noticeSentences(run.notices);
   const { option: setting, answers = [] } = run.error instanceof ImportError ? run.error : {};
   const sample = run.error instanceof EncodingError ? run.error.sample : undefined;
   return (
@@ -54,11 +53,11 @@ export function ImportForm({ session }: Props): VNode {
           <ImportSettings session={session} />
         </div>
       )}
-      {notices.size > 0 && (
+      {notices.length > 0 && (
         <Notice tone="warn">
           <ul class="import-notices">
-            {Array.from(notices, (notice) => (
-              <li key={notice}>{noticeForConsole(notice).replace(/\.?$/, '.')}</li>
+            {notices.map((notice) => (
+              <li key={notice}>{notice}</li>
             ))}
           </ul>
         </Notice>
@@ -165,7 +164,7 @@ function changesOf({ counts: { created, updated, restored }, isDryRun }: ImportS
 
 function Downloads({ session: { file, opened, run } }: Props): VNode {
   const { counts, reports, links } = run;
-  const worded = (): RowReport[] => reports.map((report) => ({ ...report, message: forConsole(report.message) }));
+  const worded = (): RowReport[] => reports.map((report) => ({ ...report, message: capitalizeWord(report.message) }));
   return (
     <>
       {opened && rejected(counts) > 0 && (
@@ -242,7 +241,7 @@ function Report({ session: { run } }: Props): VNode {
               {status === 'created' ? 'Warning' : (isDryRun && plannedLabels[status]) || capitalize(status)}
             </span>
           ),
-          Details: ({ message }) => forConsole(message),
+          Details: ({ message }) => capitalizeWord(message),
         }}
       />
       {reports.length > shownReports && <small>These are the first {shownReports} messages.</small>}

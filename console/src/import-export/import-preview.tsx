@@ -8,8 +8,9 @@ import type { ComponentChildren, VNode } from 'preact';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { formatTime } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
+import { fieldLabels } from './column-labels.ts';
 import type { ImportSession } from './import-session.ts';
-import { ColumnSelect, fieldLabels, previewFields } from './import-settings.tsx';
+import { ColumnSelect, previewFields } from './import-settings.tsx';
 
 type Cell = (link: Api.ImportedLink, fields: readonly Field[]) => ComponentChildren;
 

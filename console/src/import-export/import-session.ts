@@ -3,6 +3,7 @@
 // the user is elsewhere. Each change of the file or its settings starts a dry run.
 import type { Api } from '@shortlink/client';
 import { ImportOwners } from '@shortlink/importer/import-owners.ts';
+import type { Message } from '@shortlink/importer/model/messages.ts';
 import type { ReadOptions } from '@shortlink/importer/model/source.ts';
 import type { OpenImport } from '@shortlink/importer/open-import.ts';
 import { isRejected } from '@shortlink/importer/rejected-rows.ts';
@@ -18,6 +19,7 @@ import { Store } from '../state/store.ts';
 import { team } from '../state/team.ts';
 import { refreshQueries } from '../state/use-query.ts';
 import { plural } from '../text/format.ts';
+import { rowWording } from './console-wording.ts';
 import { openFile } from './files.ts';
 import type { ShortLink } from './files.ts';
 
@@ -48,7 +50,7 @@ export interface ImportRun {
   /** From 0 to 1. */
   readonly progress: number;
   readonly reports: readonly RowReport[];
-  readonly notices: readonly string[];
+  readonly notices: readonly Message[];
   /** The hosts of the file that are not configured. */
   readonly hosts: readonly string[];
   /** Whether the rows of such a host are invalid. */
@@ -162,7 +164,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
   const owners = (dryRun ? undefined : session.owners) ?? new ImportOwners(api, 'all');
   if (dryRun) update({}, { owners, preview: await previewOf(owners.resolve(opened.links())) });
   let fixedQueries = 0;
-  const noticesOf = (summary: ImportSummary): readonly string[] => [
+  const noticesOf = (summary: ImportSummary): readonly Message[] => [
     ...opened.notices(),
     ...owners.notices(),
     ...changeNotices(summary, keepEdits),
@@ -176,7 +178,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     if (!dryRun && url !== undefined && imported.length < keptMax) imported.push({ code, url, title });
   };
   const onBatch: ImportOptions['onBatch'] = (more, summary) => {
-    for (const report of more.flatMap(withoutGeneratedCode))
+    for (const report of more)
       if (urgencyOf(report) > 0 ? reports.length - warnings < keptMax : warnings < warningsMax && ++warnings > 0)
         reports.push(report);
     summary.isStopped ||= isStopRequested;
@@ -203,6 +205,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     reread: opened.links,
     owner,
     readOptions: settings,
+    wording: rowWording,
     defaultHost: shownHost(),
     onBatch,
     onLink,
@@ -224,12 +227,6 @@ async function* withoutQueryWarnings(
       onRemoved();
       return { ...row, warnings: row.warnings.filter((warning) => warning !== fixedQueryWarning) };
     });
-}
-
-/** A generated or reused code is no cause for a warning here, because the result lists the short URLs. */
-function withoutGeneratedCode(report: RowReport): readonly RowReport[] {
-  const message = report.message.replace(/^(?:the code for \S+ was generated|the link to \S+ was reused)(?:; |$)/, '');
-  return message === '' ? [] : [{ ...report, message }];
 }
 
 /** Rows that are not links are left to the report. */

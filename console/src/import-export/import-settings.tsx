@@ -9,41 +9,14 @@ import type { ReadOptions, Separator } from '@shortlink/importer/model/source.ts
 import type { VNode } from 'preact';
 import { DomainSelect } from '../domains/domain-select.tsx';
 import { useDomains } from '../state/domains.ts';
-import { furtherAttributeLabels } from '../text/field-labels.ts';
 import { capitalize } from '../text/format.ts';
 import { Field as TextField } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
+import { fieldLabels } from './column-labels.ts';
 import { encodings } from './encodings.ts';
 import { changeImport } from './import-session.ts';
 import type { ImportSession } from './import-session.ts';
 
-export const fieldLabels: Readonly<Partial<Record<Field, string>>> = {
-  url: 'Destination',
-  appendedPath: 'Destination path',
-  code: 'Code',
-  shortUrl: 'Short URL',
-  domain: 'Domain',
-  title: 'Title',
-  utmSource: 'UTM source',
-  utmMedium: 'UTM medium',
-  utmCampaign: 'UTM campaign',
-  utmTerm: 'UTM term',
-  utmContent: 'UTM content',
-  utmId: 'UTM ID',
-  tags: 'Tags',
-  ...furtherAttributeLabels,
-  createdAt: 'Created',
-  validFrom: 'Starts',
-  expiresAt: 'Expires',
-  clicks: 'Clicks',
-  creatorId: 'Owner',
-  password: 'Password',
-  maxVisits: 'Visit limit',
-  rules: 'Rules',
-  redirectStatus: 'Redirect status',
-  status: 'Status',
-  enabled: 'Active',
-};
 const timeZones = [...new Set(['UTC', ...Intl.supportedValuesOf('timeZone')])];
 
 /** Returns the fields that the preview shows. The columns of the others are chosen under "More settings". */

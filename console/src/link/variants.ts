@@ -46,5 +46,5 @@ export function withVariantTag(url: string, index: number | undefined): string {
 export function warningsOf({ warnings = [], rules }: Api.Link): readonly string[] {
   return warnings
     .filter((warning) => warning !== splitWarning(rules?.slice(firstVariantOf(rules))))
-    .map(withFieldLabels);
+    .map((text) => withFieldLabels(text));
 }

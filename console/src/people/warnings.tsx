@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
+import { capitalize } from '../text/format.ts';
 import { Notice } from '../ui/states.tsx';
+
+const startsWithWord = (text: string): boolean => /^[a-z]+ [a-zA-Z]/.test(text);
 
 /** Shows the warnings of a response as sentences. One that starts with a name or an address keeps its case. */
 export function Warnings({ warnings = [] }: { readonly warnings: readonly string[] | undefined }): VNode {
@@ -8,7 +11,7 @@ export function Warnings({ warnings = [] }: { readonly warnings: readonly string
     <>
       {warnings.map((warning) => (
         <Notice key={warning} tone="warn">
-          {warning.replace(/^[a-z](?=[a-z]* [a-zA-Z])/, (letter) => letter.toUpperCase())}.
+          {startsWithWord(warning) ? capitalize(warning) : warning}.
         </Notice>
       ))}
     </>

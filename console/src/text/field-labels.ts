@@ -55,16 +55,20 @@ const labels: ReadonlyMap<string, string> = new Map(
 
 /** Matches quotations too, so that users' text is skipped. A name inside a URL or an option is not a separate word. */
 const quotationOrName =
-  /"[^"]*"|“[^”]*”|(?<![^\s(])(?:rules\[(\d+)\](?:\.(\w+))?(?:\[\d+\])?|[a-z]+[A-Z]\w*)(?=[,;:.)]?(?:\s|$))/g;
+  /"[^"]*"|“[^”]*”|(?<![^\s(])(?:rules\[(\d+)\](?:\.(\w+))?(?:\[\d+\])?|[a-z]\w*)(?=[,;:.)]?(?:\s|$))/g;
 
 export function labelOfField(name: string): string {
   return labels.get(name) ?? name;
 }
 
-/** Replaces names such as `expiredUrl`. Those that are ordinary words, such as `title`, need no label in a sentence. */
-export function withFieldLabels(message: string): string {
+/**
+ * Replaces names such as `expiredUrl`. Those that are ordinary words, such as `title`, need no label in a sentence,
+ * unless they are among the `listed` fields of the message.
+ */
+export function withFieldLabels(message: string, listed: readonly string[] = []): string {
   return message.replaceAll(quotationOrName, (text, index: string | undefined, part: string | undefined) => {
-    if (index === undefined) return labels.has(text) ? `“${labelOfField(text)}”` : text;
+    if (listed.includes(text)) return labelOfField(text);
+    if (index === undefined) return labels.has(text) && /[A-Z]/.test(text) ? `“${labelOfField(text)}”` : text;
     const rule = `rule ${Number(index) + 1}`;
     return part === undefined ? rule : `the ${part === 'url' ? 'URL' : part} of ${rule}`;
   });

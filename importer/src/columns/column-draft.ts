@@ -4,9 +4,9 @@ import { isAudienceHeading, isChannelHeading, utmFieldOf } from '../fields/campa
 import { isAddress } from '../model/cells.ts';
 import { nameFields } from '../model/headings.ts';
 import type { Field } from '../model/headings.ts';
+import type { Answer } from '../model/messages.ts';
 import { generateCodes, ignoring, labelOf, readAs } from '../model/questions.ts';
 import type { Question } from '../model/questions.ts';
-import type { Answer } from '../model/source.ts';
 import { columnsOf } from './columns.ts';
 import type { Choices, Columns, Mapping } from './columns.ts';
 import type { Sample } from './sample.ts';

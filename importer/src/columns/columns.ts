@@ -19,7 +19,9 @@ import { statusInOtherColumns } from '../fields/source-status.ts';
 import { cellAt, isFormulaError, isName, isSet } from '../model/cells.ts';
 import { fields, headingsOf, isHeadingOf, nameFields, normalizeHeading } from '../model/headings.ts';
 import type { Field } from '../model/headings.ts';
-import { adviceOf, ignoring, indexOfColumn, labelOf, readAs } from '../model/questions.ts';
+import { advised, withAnswers } from '../model/messages.ts';
+import type { Problem } from '../model/messages.ts';
+import { ignoring, indexOfColumn, labelOf, readAs } from '../model/questions.ts';
 import { excerpt } from '../model/source.ts';
 import type { Fields, Notices, ReadOptions, SourceRow } from '../model/source.ts';
 import { isProductExport } from '../products/products.ts';
@@ -160,8 +162,8 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
     const label = labelOf(headings, index);
     const ignore = ignoring(headings, index);
     problem ??= isRestriction
-      ? `the column ${label} may restrict the link; ${adviceOf([ignore])} to import the link without it`
-      : `the column ${label} may hold the code; ${adviceOf([readAs('code', headings, index), ignore])}`;
+      ? advised(`the column ${label} may restrict the link`, ignore, 'to import the link without it')
+      : withAnswers(`the column ${label} may hold the code`, [readAs('code', headings, index), ignore]);
   }
   if (problem !== undefined) return { line, problem };
   return {
@@ -213,10 +215,10 @@ function fieldsOf(
   cells: readonly string[],
   { headings, mapping, fallbacks, secrets }: Columns,
   notices: Notices,
-): { readonly values: Partial<Record<Field, string>>; readonly conflict: string | undefined } {
+): { readonly values: Partial<Record<Field, string>>; readonly conflict: Problem | undefined } {
   const values: Partial<Record<Field, string>> = {};
   const sources: Partial<Record<Field, number>> = {};
-  let conflict: string | undefined;
+  let conflict: Problem | undefined;
   const isPassword = (index: number, cell: string): boolean => {
     if (!secrets.includes(index)) return isSet(cell);
     // Kutt's API has a boolean in place of the password.
@@ -233,7 +235,10 @@ function fieldsOf(
     else if (isSet(cell) && cell !== earlier && !flagFields.has(field)) {
       const both = [sources[field] ?? -1, index];
       const labels = both.map((i) => labelOf(headings, i)).join(' and ');
-      conflict ??= `the columns ${labels} differ; ${adviceOf(both.map((i) => ignoring(headings, i)))}`;
+      conflict ??= withAnswers(
+        `the columns ${labels} differ`,
+        both.map((i) => ignoring(headings, i)),
+      );
     }
   };
   for (const field of Object.keys(mapping) as Field[]) merge(field, mapping[field]);

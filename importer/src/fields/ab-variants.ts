@@ -4,6 +4,8 @@
 import { percentsOfShares, restOf } from '@shortlink/client/ab-tests.gen.ts';
 import type { RedirectRule } from '@shortlink/client/api.gen.ts';
 import { isSet, jsonListOf } from '../model/cells.ts';
+import { withoutField } from '../model/messages.ts';
+import type { Message } from '../model/messages.ts';
 import { isObject } from '../model/source.ts';
 import type { Fields } from '../model/source.ts';
 
@@ -11,7 +13,7 @@ interface VariantReading {
   readonly urlOf: (text: string) => string | undefined;
   readonly timeOf: (text: string | undefined) => string | undefined;
   readonly warn: (message: string) => undefined;
-  readonly reject: (message: string) => undefined;
+  readonly reject: (message: Message) => undefined;
 }
 
 export function variantRules(fields: Fields, { urlOf, timeOf, warn, reject }: VariantReading): RedirectRule[] {
@@ -24,9 +26,10 @@ export function variantRules(fields: Fields, { urlOf, timeOf, warn, reject }: Va
   const isValid = variants.every(({ url, share }) => isSet(url) && (share === 0 || share >= 1));
   if (!isValid || Math.round(restOf(variants.map(({ share }) => share))) < 0) {
     const field = isSet(fields.variants) ? 'variants' : 'splitUrl';
-    reject(
-      `each variant of the A/B test needs a URL and a percentage such as 20, with a total of at most 100; pass --columns ${field}= to import the link without the test`,
-    );
+    reject({
+      text: 'each variant of the A/B test needs a URL and a percentage such as 20, with a total of at most 100',
+      remedies: [withoutField(field, 'to import the link without the test')],
+    });
     return [];
   }
   if (endsAt !== undefined) warn(`the A/B test does not end automatically on ${endsAt.slice(0, 10)}`);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the destination of a row into a URL. A relative one resolves against the short URL, as it did in a browser.
 import { isNull, startsWithHost } from '../model/cells.ts';
+import { advised } from '../model/messages.ts';
+import type { Message, Problem } from '../model/messages.ts';
 import { excerpt } from '../model/source.ts';
 import type { LinkName } from './link-names.ts';
 
@@ -9,22 +11,22 @@ export interface DestinationContext {
   readonly baseUrl: string | undefined;
   /** A server sent the text as it is, so `example.com/a` was a path. */
   readonly isExact: boolean;
-  readonly warn: (message: string) => undefined;
-  readonly reject: (message: string) => undefined;
+  readonly warn: (message: Message) => undefined;
+  readonly reject: (message: Message) => undefined;
 }
 
 /** Stands in for a site whose address is unknown. */
 export const unknownOrigin = 'https://unknown.invalid';
 
-export const relativeProblem = (path: string): string =>
-  `the destination ${excerpt(path)} is relative; pass --base-url`;
+export const relativeProblem = (path: string): Problem =>
+  advised(`the destination ${excerpt(path)} is relative`, 'baseUrl');
 
 /** Returns a path if the site is unknown, which can still be an alias of another link. */
 export function destinationOf(cell: string | undefined, context: DestinationContext): string | undefined {
   const { name, isExact, warn, reject } = context;
   const text = cell?.trim();
   if (text === undefined || text === '') return reject('the row has no destination');
-  if (text.includes('\uFFFD')) return reject('the destination has a damaged character; check --encoding');
+  if (text.includes('\uFFFD')) return reject(advised('the destination has a damaged character', 'encoding'));
   if (!isExact && /\{\{|\{[*\w]*\}|%[sS](?!\w)/.test(text))
     warn('the destination may be a template, and was imported literally');
   if (/^https?:\/\//i.test(text)) return text;

@@ -2,6 +2,8 @@
 // Finds the code and the host of a link in the fields of its row.
 import { percentDecoded, splitCode } from '@shortlink/client/codes.ts';
 import { isNull, startsWithHost } from '../model/cells.ts';
+import { withoutField } from '../model/messages.ts';
+import type { Message } from '../model/messages.ts';
 import { excerpt } from '../model/source.ts';
 import type { Fields } from '../model/source.ts';
 
@@ -17,16 +19,17 @@ export interface LinkName {
 /** A Bitly row with a custom link has two names. */
 export function namesOf(
   { code, shortUrl, customLink, domain }: Fields,
-  warn: (message: string) => void,
+  warn: (message: Message) => void,
 ): readonly LinkName[] {
   const short = shortUrl === undefined ? undefined : splitShortUrl(shortUrl);
   const given = code === undefined ? undefined : splitCodeCell(code, domain);
   // The short URL is what was printed. A spreadsheet leaves it intact, but turns the code 007 into 7, and MAR1 into a date.
   const differs = given !== undefined && short !== undefined && !`/${short.code}`.endsWith(`/${given.code}`);
   if (differs && Number(given.code.replace(',', '.')) !== Number(short.code))
-    warn(
-      `the short URL was used instead of the code ${excerpt(given.code)}; pass --columns shortUrl= to ignore the column`,
-    );
+    warn({
+      text: `the short URL was used instead of the code ${excerpt(given.code)}`,
+      remedies: [withoutField('shortUrl')],
+    });
   const main = differs ? short : (given ?? short);
   const host =
     short?.host ??

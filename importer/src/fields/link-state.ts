@@ -2,6 +2,8 @@
 // Decides from the status and flags of a row whether its link may redirect. An unknown word is never taken to mean that
 // it may.
 import { isDenial, isHttpStatus, isNull, isOff, isOn, isSet } from '../model/cells.ts';
+import { withoutField } from '../model/messages.ts';
+import type { Message } from '../model/messages.ts';
 import { excerpt } from '../model/source.ts';
 import type { Fields } from '../model/source.ts';
 
@@ -19,7 +21,7 @@ const statuses = {
 type Status = keyof typeof statuses;
 
 export type LinkState =
-  | { readonly status: 'invalid' | 'skipped'; readonly message: string }
+  | { readonly status: 'invalid' | 'skipped'; readonly message: Message }
   | {
       readonly status?: undefined;
       readonly isBanned: boolean;
@@ -41,7 +43,7 @@ export function stateOf(fields: Fields): LinkState {
     const problem = `cannot tell whether ${excerpt(fields[field] ?? '')} means that the link is active`;
     return {
       status: 'invalid',
-      message: `${problem}; write "active" or "disabled", or pass --columns ${field}= to ignore the column`,
+      message: { text: problem, remedies: ['write "active" or "disabled"', withoutField(field)] },
     };
   }
   const isBanned = is('banned', fields.banned);

@@ -4,6 +4,8 @@
 import type { ImportedLink } from '@shortlink/client/api.gen.ts';
 import { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import { cellAt, isOff, isOn } from '../model/cells.ts';
+import { advised } from '../model/messages.ts';
+import type { Problem } from '../model/messages.ts';
 import type { SourceRow } from '../model/source.ts';
 
 const namedStatuses = new Map([
@@ -70,10 +72,14 @@ export function keptStatus(
   return undefined;
 }
 
-export function statusNotices(lost: ReadonlySet<number>): readonly string[] {
+export function statusNotices(lost: ReadonlySet<number>): readonly Problem[] {
   if (lost.size === 0) return [];
   const statuses = [...lost].toSorted((a, b) => a - b).join(', ');
   return [
-    `the links get the cluster's redirect status, which is 302 by default, instead of the source's (${statuses}); pass --keep-status to keep it`,
+    advised(
+      `the links get the cluster's redirect status, which is 302 by default, instead of the source's (${statuses})`,
+      'keepStatus',
+      'to keep it',
+    ),
   ];
 }

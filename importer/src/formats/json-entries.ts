@@ -16,6 +16,7 @@
 import { restrictions, suspicionOf } from '../fields/restrictions.ts';
 import { isAddress, isOff, isPath } from '../model/cells.ts';
 import { isHeadingOf, nameFields, normalizeHeading } from '../model/headings.ts';
+import { advised } from '../model/messages.ts';
 import { excerpt, ImportError, isObject } from '../model/source.ts';
 import type { Notices } from '../model/source.ts';
 
@@ -237,9 +238,7 @@ function chooseLists(all: readonly LinkList[], notices: Notices, wanted: string 
         [...unread.keys(), ...labels],
       );
     }
-    notices.add(
-      `the list ${excerpt(label)} was not read; to import its links (${sizeOf(group)}), pass --sheet with its name`,
-    );
+    notices.add(advised(`the list ${excerpt(label)} was not read`, 'list', `to import its links (${sizeOf(group)})`));
   }
   return lists;
 }

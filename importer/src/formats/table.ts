@@ -17,6 +17,7 @@ import {
   isPath,
   startsWithHost,
 } from '../model/cells.ts';
+import { advised } from '../model/messages.ts';
 import { excerpt, ImportError, withGuesses, withWarning } from '../model/source.ts';
 import type { Guesses, Notices, ReadOptions, Separator, SourceRow } from '../model/source.ts';
 import { cellText } from './csv.ts';
@@ -212,7 +213,7 @@ export function rowsOfTable(
         },
       ];
     if (isBareList && hyperlinks === undefined && /[;|\t]/.test(cells[0] ?? ''))
-      return [{ line, problem: 'the row may have further cells; pass --separator' }];
+      return [{ line, problem: advised('the row may have further cells', 'separator') }];
     if (isTotal(cells, layout)) return [{ line, skipped: 'the row holds totals' }];
     if (isUnterminated === true && cells.length <= lastRestriction)
       return [

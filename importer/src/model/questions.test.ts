@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { adviceOf } from '../../../node/src/cli/client/import-advice.ts';
 import { readRows } from '../testing/read-import.ts';
-import { adviceOf, withAnswer } from './questions.ts';
+import { withAnswer } from './questions.ts';
 import { ImportError } from './source.ts';
 import type { ReadOptions } from './source.ts';
 

@@ -3,8 +3,9 @@
 // which the CLI prints as flags and the console offers as a button.
 import { normalizeHeading } from './headings.ts';
 import type { Field } from './headings.ts';
+import type { Answer } from './messages.ts';
 import { excerpt } from './source.ts';
-import type { Answer, ReadOptions } from './source.ts';
+import type { ReadOptions } from './source.ts';
 
 export interface Question {
   readonly text: string;
@@ -46,15 +47,4 @@ export const generateCodes: Answer = { columns: { code: '' } };
 
 export function withAnswer(options: ReadOptions, { columns, ignore = [] }: Answer): ReadOptions {
   return { ...options, columns: { ...options.columns, ...columns }, ignore: [...(options.ignore ?? []), ...ignore] };
-}
-
-/** Returns advice such as `pass --columns code="Key", or pass --ignore "Key"`. */
-export function adviceOf(answers: readonly Answer[]): string {
-  const quoted = (column: string): string => (/^\d*$/.test(column) ? column : `"${column}"`);
-  const flagsOf = ({ columns = {}, ignore = [] }: Answer): string => {
-    const pairs = Object.entries(columns).map(([field, column]) => `${field}=${quoted(column)}`);
-    const purpose = pairs.join() === 'code=' ? ' to generate codes' : '';
-    return pairs.length > 0 ? `--columns ${pairs.join(',')}${purpose}` : `--ignore ${ignore.map(quoted).join(',')}`;
-  };
-  return answers.map((answer) => `pass ${flagsOf(answer)}`).join(', or ');
 }

@@ -2,6 +2,7 @@
 // The input of an import, the options that resolve its ambiguities, and the rows that all formats produce.
 import type * as Yaml from 'yaml';
 import type { Field } from './headings.ts';
+import type { Answer, Message, Problem } from './messages.ts';
 
 export const fileFormats = [
   ...(['csv', 'xlsx', 'sql', 'ndjson', 'json', 'yaml', 'bookmarks'] as const),
@@ -27,7 +28,7 @@ export interface ImportFile {
 
 export type ParseToml = (text: string) => Readonly<Record<string, unknown>>;
 
-/** The caller supplies the libraries, which keeps the client free of dependencies. */
+/** The caller supplies the libraries, so that each front end can load them on demand. */
 export interface Parsers {
   /** Returns the name and the cells of each worksheet. It must not trim texts, which many cells can share. */
   readonly readWorkbook: (
@@ -42,15 +43,11 @@ export interface Parsers {
   >;
 }
 
-export interface ReadOptions {
+export interface ReadOptions extends Answer {
   /** The name of a product selects whichever of its file types the content has. */
   readonly format?: (typeof importFormats)[number] | undefined;
   readonly encoding?: string | undefined;
   readonly separator?: Separator | undefined;
-  /** A heading or a column number from 1 for each field. An empty text ignores the field. */
-  readonly columns?: Readonly<Partial<Record<Field, string>>> | undefined;
-  /** The headings or numbers of columns that must not be read. */
-  readonly ignore?: readonly string[] | undefined;
   readonly dateOrder?: 'dmy' | 'mdy' | undefined;
   /** The IANA time zone of start and end dates that have none. The default is the user's own. */
   readonly timeZone?: string | undefined;
@@ -63,9 +60,6 @@ export interface ReadOptions {
   /** Gives each link the redirect status that it had in the source, instead of the cluster's. */
   readonly keepStatus?: boolean | undefined;
 }
-
-/** Options that resolve a doubt about the columns. */
-export type Answer = Pick<ReadOptions, 'columns' | 'ignore'>;
 
 export type Fields = Readonly<Partial<Record<Field, string>>>;
 
@@ -89,11 +83,11 @@ export interface SourceRow {
   readonly fields?: Fields;
   readonly raw?: RawRow;
   /** Why the row cannot be read. */
-  readonly problem?: string;
+  readonly problem?: Message;
   /** Why the row is not a link. */
   readonly skipped?: string;
   /** How the link differs from its source. */
-  readonly warning?: string | undefined;
+  readonly warning?: Message | undefined;
   readonly guesses?: Guesses | undefined;
   /** Whether a program wrote or served the values as they are, so that they need no correction. */
   readonly isExact?: boolean;
@@ -127,8 +121,8 @@ export interface LineReader {
   readonly end: () => readonly SourceRow[];
 }
 
-export function withWarning(row: SourceRow, warning: string): SourceRow {
-  return { ...row, warning: row.warning === undefined ? warning : `${row.warning}; ${warning}` };
+export function withWarning(row: SourceRow, warning: Message): SourceRow {
+  return { ...row, warning: row.warning === undefined ? warning : [row.warning, warning] };
 }
 
 export function withGuesses(row: SourceRow, more: Guesses | undefined): SourceRow {
@@ -144,17 +138,17 @@ const ignoredMax = 50;
 export class Notices {
   /** Whether the file says that it lacks links. */
   isIncomplete = false;
-  readonly #texts = new Set<string>();
+  readonly #problems = new Map<string, string | Problem>();
   readonly #ignored = new Set<string>();
 
-  add(text: string): void {
-    if (this.#texts.size < noticesMax) this.#texts.add(text);
+  add(notice: string | Problem): void {
+    if (this.#problems.size < noticesMax) this.#problems.set(typeof notice === 'string' ? notice : notice.text, notice);
   }
 
   /** Adds the reason why the file is known to lack links. */
   addMissing(text: string): void {
     this.isIncomplete = true;
-    this.#texts.add(text);
+    this.#problems.set(text, text);
   }
 
   /** Records a column or field that was not imported. */
@@ -162,9 +156,9 @@ export class Notices {
     this.#ignored.add(this.#ignored.size < ignoredMax || this.#ignored.has(name) ? name.slice(0, 60) : 'and others');
   }
 
-  list(): readonly string[] {
+  list(): readonly Message[] {
     const ignored = this.#ignored.size === 0 ? [] : [`ignored columns: ${[...this.#ignored].join(', ')}`];
-    return [...this.#texts, ...ignored];
+    return [...this.#problems.values(), ...ignored];
   }
 }
 

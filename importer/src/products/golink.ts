@@ -13,13 +13,13 @@ export function golinkRow(row: SourceRow, { columns }: ReadOptions): SourceRow {
   const { line, fields } = row;
   const long = fields?.url?.trim();
   if (fields === undefined || !long) return row;
-  const warnings = [row.warning ?? []].flat();
+  const warnings = row.warning === undefined ? [] : [row.warning];
   if (fields.code !== fields.code?.toLowerCase())
     warnings.push('the code has capital letters, so it matches only in this spelling');
   const translated = (changes: SourceRow['fields']): SourceRow => ({
     ...row,
     fields: { ...fields, ...changes },
-    warning: warnings.join('; ') || undefined,
+    warning: warnings.length === 0 ? undefined : warnings,
   });
   if (!long.includes('{{')) {
     if (columns?.forwardPath === '') return translated({});

@@ -3,12 +3,14 @@
 // omits, and how the product treated a request.
 import type { DateOrder } from '../fields/dates.ts';
 import { isHeadingOf, normalizeHeading } from '../model/headings.ts';
+import { advised, withoutField } from '../model/messages.ts';
+import type { Problem } from '../model/messages.ts';
 import type { ReadOptions, SourceRow } from '../model/source.ts';
 import { ghostRow } from '../rules/path-matching.ts';
 import { golinkRow } from './golink.ts';
 
 export interface Product {
-  readonly notices: readonly string[];
+  readonly notices: readonly (string | Problem)[];
   readonly forwardsQuery?: boolean;
   /** The HTTP status of its redirects. */
   readonly status?: number;
@@ -92,7 +94,10 @@ const products: readonly KnownProduct[] = [
     signatures: [],
     notices: [
       'golink ignores letter case and hyphens in codes, but this cluster ignores only case, on case-insensitive domains such as those in redirect.goLinkDomains',
-      'golink appends the rest of a path, as in go/bugs/123, to the destination, so the links do too, except where reported; pass --columns forwardPath= to prevent that',
+      {
+        text: 'golink appends the rest of a path, as in go/bugs/123, to the destination, so the links do too, except where reported',
+        remedies: [withoutField('forwardPath', 'to prevent that')],
+      },
     ],
     translate: golinkRow,
     forwardsQuery: true,
@@ -127,6 +132,10 @@ export function productOf(headings: readonly string[], { format, forwardQuery }:
   const { omits, complete, notices } = product;
   const isComplete = omits === undefined || names.some((name) => complete?.test(name));
   const forwards = product.forwardsQuery === true && forwardQuery === undefined && !names.includes('forwardquery');
-  const forwarding = `the file looks like an export of ${product.name}, which forwards the query, so the links do too; pass --no-forward-query to prevent that`;
+  const forwarding = advised(
+    `the file looks like an export of ${product.name}, which forwards the query, so the links do too`,
+    'dropQuery',
+    'to prevent that',
+  );
   return { ...product, notices: [...(isComplete ? [] : [omits]), ...notices, ...(forwards ? [forwarding] : [])] };
 }

@@ -9,6 +9,7 @@ import { joinCode, splitCode } from '@shortlink/client/codes.ts';
 import { aliasedPath, aliasUrl, isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import { relativeProblem, unknownOrigin } from '../fields/destinations.ts';
 import { pathCode } from '../fields/link-names.ts';
+import type { Problem } from '../model/messages.ts';
 import { excerpt } from '../model/source.ts';
 import type { DomainChoice } from './link-domains.ts';
 import type { LinkRow } from './link-rows.ts';
@@ -130,7 +131,11 @@ export class Aliases {
   }
 
   /** Returns where a row leads in the end, or why it cannot be imported. */
-  async #follow(row: Row, find: (code: string) => Promise<Target | string>, hops: number): Promise<Target | string> {
+  async #follow(
+    row: Row,
+    find: (code: string) => Promise<Target | string>,
+    hops: number,
+  ): Promise<Target | Problem | string> {
     const [own, code] = [targetOf(row.link), this.#waiting.get(row)];
     if (code === undefined) return own;
     if (hops === hopsMax) return 'the destination leads into a loop of links';
@@ -139,6 +144,7 @@ export class Aliases {
     const next = this.#byCode.get(code);
     if (next === undefined && own.url.startsWith('/') && !this.#imported.has(code)) return relativeProblem(own.url);
     const target = next ? await this.#follow(next, find, hops + 1) : (this.#targets.get(code) ?? (await find(code)));
+    if (typeof target !== 'string' && 'text' in target) return target;
     if (next === undefined) this.#targets.set(code, target);
     if (typeof target === 'string') return next ? target : `${subject}, which cannot be read: ${target}`;
     if (isAliasUrl(target.url)) return `${subject}, which is an alias`;
@@ -185,8 +191,8 @@ function aliasOf(row: Row, target: string, copy: LinkRow): Row {
   };
 }
 
-function copyOf(row: Row, named: string, target: Target | string): LinkRow {
-  if (typeof target === 'string')
+function copyOf(row: Row, named: string, target: Target | Problem | string): LinkRow {
+  if (typeof target === 'string' || 'text' in target)
     return orSkipped({ line: row.line, status: 'invalid', message: target }, row.fallback);
   const { forwardQuery: _, forwardPath, ...link } = row.link;
   const { url, rules, forwardQuery } = target;

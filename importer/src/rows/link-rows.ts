@@ -21,6 +21,8 @@ import { keptStatus } from '../fields/source-status.ts';
 import type { StatusPolicy } from '../fields/source-status.ts';
 import type { TimeZone } from '../fields/time-zone.ts';
 import { countOf, isNull, isOff, isSet, jsonListOf, startsWithHost, tagsOf } from '../model/cells.ts';
+import { advised, withoutField } from '../model/messages.ts';
+import type { Message, Problem } from '../model/messages.ts';
 import { excerpt, isObject } from '../model/source.ts';
 import type { Fields, ReadOptions, SourceRow } from '../model/source.ts';
 
@@ -38,7 +40,7 @@ export type LinkRow =
       readonly hasOwnerId?: SourceRow['hasOwnerId'];
       /** Whether the code is the whole path of a short URL. */
       readonly isRequestPath?: boolean;
-      readonly warnings: readonly string[];
+      readonly warnings: readonly Message[];
       readonly guesses?: SourceRow['guesses'];
       readonly raw?: SourceRow['raw'];
       readonly isOwnExport?: boolean | undefined;
@@ -53,7 +55,7 @@ export type LinkRow =
       readonly line: number;
       readonly link?: undefined;
       readonly status: 'invalid' | 'skipped';
-      readonly message: string;
+      readonly message: Message;
     };
 
 export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' | 'baseUrl' | 'forwardQuery'> {
@@ -75,7 +77,6 @@ type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] 
 const endOfDayMs = (23 * 60 + 59) * 60_000;
 export const fixedQueryWarning =
   "a visitor cannot override the destination's query parameters, although the source may have allowed it";
-const dateOrderHint = 'could be day/month or month/day; pass --date-order dmy or mdy';
 
 export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[] {
   const { line, problem, skipped, warning, isExact = false } = row;
@@ -84,19 +85,19 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   if (skipped !== undefined) return [{ line, status: 'skipped', message: skipped }];
   const state = stateOf(removalOf(fields) === undefined ? fields : {});
   if (state.status !== undefined) return [{ line, status: state.status, message: state.message }];
-  const [warnings, problems]: [string[], string[]] = [warning === undefined ? [] : [warning], []];
-  const warn = (message: string): undefined => void warnings.push(message);
+  const [warnings, problems]: [Message[], Message[]] = [warning === undefined ? [] : [warning], []];
+  const warn = (message: Message): undefined => void warnings.push(message);
   // Only this product's export restores a block, because only an administrator can remove one.
   const isBlocked = state.isBanned && isExact;
   if (state.isBanned && !isBlocked) warn('imported as disabled because it is banned; enabling it makes it public');
   const names = namesOf(fields, warn);
   const { dateOrder, baseUrl, zoneOf } = context;
-  const reject = (message: string): undefined => void problems.push(message);
+  const reject = (message: Message): undefined => void problems.push(message);
   const link = linkOf(fields, { name: names[0], dateOrder, zoneOf, baseUrl, isExact, warn, reject });
   // Only a past expiry makes the cluster store the link as expired.
   if (state.isExpired && !isPast(link.expiresAt))
     return [{ line, status: 'skipped', message: 'the link is expired, but has no past expiry' }];
-  if (problems.length > 0) return [{ line, status: 'invalid', message: [...new Set(problems)].join('; ') }];
+  if (problems.length > 0) return [{ line, status: 'invalid', message: problems }];
   addCampaign(link, row, warn);
   link.disabled = state.isDisabled || undefined;
   link.blocked = isBlocked || undefined;
@@ -138,9 +139,9 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
 function checkCharacters(fields: Fields, { warn, reject }: Reading): void {
   const isDamaged = (text: string | undefined): boolean => text?.includes('\uFFFD') === true;
   if ([fields.code, fields.shortUrl, fields.customLink].some(isDamaged))
-    reject('the code has a damaged character; check --encoding');
+    reject(advised('the code has a damaged character', 'encoding'));
   if ([fields.title, fields.tags, fields.notes].some(isDamaged))
-    warn('the title, tags or notes have a damaged character; check --encoding');
+    warn(advised('the title, tags or notes have a damaged character', 'encoding'));
 }
 
 function isPast(time: string | undefined): time is string {
@@ -189,9 +190,14 @@ function linkOf(fields: Fields, reading: Reading): LinkFields & Record<ExportedA
   );
   const usedVisits = countIn(fields.usedVisits, (problem) => reading.reject(`the number of used visits ${problem}`));
   const restriction = (text: string | undefined, name: string, timeOfDayMs?: number): string | undefined =>
-    timeIn(isOff(text) ? undefined : text, reading, (problem) => reading.reject(`the ${name} ${problem}`), timeOfDayMs);
+    timeIn(
+      isOff(text) ? undefined : text,
+      reading,
+      (problem) => reading.reject(about(`the ${name}`, problem)),
+      timeOfDayMs,
+    );
   const information = (text: string | undefined, name: string): string | undefined =>
-    timeIn(text, reading, (problem) => reading.warn(`the ${name} was ignored: ${problem}`));
+    timeIn(text, reading, (problem) => reading.warn(about(`the ${name} was ignored:`, problem)));
   return {
     url:
       removalReason === undefined
@@ -251,7 +257,7 @@ function redirectStatusIn(text: string | undefined, { reject }: Reading): number
   if (text === undefined || isNull(text)) return undefined;
   const [, status] = /^(30[12378])(?:\.0)?\D*$/.exec(text.normalize('NFKC').trim()) ?? [];
   const problem = `the redirect status ${excerpt(text)} is not 301, 302, 303, 307 or 308`;
-  return status ? Number(status) : reject(`${problem}; pass --columns redirectStatus= to ignore the column`);
+  return status ? Number(status) : reject({ text: problem, remedies: [withoutField('redirectStatus')] });
 }
 
 function templateIn(text: string | undefined, reading: Reading): string | undefined {
@@ -266,14 +272,14 @@ function withVariants(rules: ImportedLink['rules'], fields: Fields, reading: Rea
   const variants = variantRules(fields, {
     ...reading,
     urlOf: (text) => furtherUrlIn(text, reading),
-    timeOf: (text) => timeIn(text, reading, (problem) => reading.reject(`the end of the A/B test ${problem}`)),
+    timeOf: (text) => timeIn(text, reading, (problem) => reading.reject(about('the end of the A/B test', problem))),
   });
   return variants.length === 0 ? rules : [...(rules ?? []), ...variants];
 }
 
 function rulesOf({ rules, iosUrl, androidUrl, countryUrls }: Fields, reading: Reading): ImportedLink['rules'] {
   const listed = listIn(rules, () =>
-    reading.reject('the rules are not a JSON array; pass --columns rules= to ignore the column'),
+    reading.reject({ text: 'the rules are not a JSON array', remedies: [withoutField('rules')] }),
   )?.map((rule: unknown) => {
     const isRelative = isObject(rule) && typeof rule['url'] === 'string' && !URL.canParse(rule['url']);
     return (isRelative ? { ...rule, url: furtherUrlIn(String(rule['url']), reading) } : rule) as never;
@@ -281,7 +287,9 @@ function rulesOf({ rules, iosUrl, androidUrl, countryUrls }: Fields, reading: Re
   if (iosUrl === undefined && androidUrl === undefined && countryUrls === undefined) return listed;
   const [byCountry] = isSet(countryUrls) ? (jsonListOf(`[${countryUrls}]`) ?? []) : [{}];
   if (!isObject(byCountry) || !Object.values(byCountry).every((url) => typeof url === 'string'))
-    return reading.reject('the column "geo" may restrict the link; pass --ignore "geo" to import the link without it');
+    return reading.reject(
+      advised('the column "geo" may restrict the link', { ignore: ['geo'] }, 'to import the link without it'),
+    );
   const variants = [
     ...Object.entries({ ios: iosUrl, android: androidUrl }).map(
       ([device, text]) => [{ devices: [device] }, text] as const,
@@ -295,18 +303,22 @@ function rulesOf({ rules, iosUrl, androidUrl, countryUrls }: Fields, reading: Re
   return variants.length === 0 ? listed : [...(listed ?? []), ...variants];
 }
 
+function about(subject: string, problem: Problem): Problem {
+  return { ...problem, text: `${subject} ${problem.text}` };
+}
+
 /** With `timeOfDayMs`, the text is in the user's time zone unless it has its own, and a bare date gets that time. */
 function timeIn(
   text: string | undefined,
   { dateOrder, zoneOf }: Reading,
-  fail: Reading['warn'],
+  fail: (problem: Problem) => undefined,
   timeOfDayMs?: number,
 ): string | undefined {
   if (text === undefined || isNull(text)) return undefined;
   const date = text.normalize('NFKC').trim();
   const ms = parseDate(date, dateOrder);
-  if (typeof ms !== 'number' || ms < 0)
-    return fail(`${excerpt(text)} ${ms === 'ambiguous' ? dateOrderHint : 'is not a date from 1970 on'}`);
+  if (ms === 'ambiguous') return fail(advised(`${excerpt(text)} could be day/month or month/day`, 'dateOrder'));
+  if (typeof ms !== 'number' || ms < 0) return fail({ text: `${excerpt(text)} is not a date from 1970 on` });
   const precision = precisionOf(date);
   if (timeOfDayMs === undefined || precision === 'instant') return new Date(ms).toISOString();
   const clockMs = precision === 'day' ? ms + timeOfDayMs : ms;
@@ -315,7 +327,7 @@ function timeIn(
   return new Date(Math.min(Math.max(instantMs, 0), Date.UTC(10_000, 0) - 1)).toISOString();
 }
 
-function countIn(text: string | undefined, fail: Reading['warn']): number | undefined {
+function countIn(text: string | undefined, fail: (problem: string) => undefined): number | undefined {
   if (text === undefined || isNull(text)) return undefined;
   return countOf(text) ?? fail(`${excerpt(text)} is not a whole number`);
 }

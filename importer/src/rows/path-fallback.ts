@@ -20,7 +20,7 @@ export function linksWithFallback(row: SourceRow, context: RowContext): readonly
   return rows.map((one) => (one.link === undefined ? orSkipped(one, fallback) : { ...one, fallback }));
 }
 
-export function orSkipped<T extends ImportResult>(result: T, fallback: SourceRow['fallback']): T {
+export function orSkipped<T extends Pick<ImportResult, 'status'>>(result: T, fallback: SourceRow['fallback']): T {
   return fallback === 'skip' && result.status === 'invalid' ? { ...result, status: 'skipped' } : result;
 }
 
@@ -36,7 +36,7 @@ interface Sent {
 export async function sendWithFallback(rows: readonly LinkRow[], send: Send): Promise<readonly Sent[]> {
   const results = (await send(linksIn(rows))).values();
   const sent = rows.map((row): Sent => {
-    if (row.link === undefined) return { row, result: row };
+    if (row.link === undefined) return { row, result: { status: row.status } };
     const result = results.next().value;
     return { row, result: result && orSkipped(result, row.fallback) };
   });

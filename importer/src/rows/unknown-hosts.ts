@@ -3,6 +3,7 @@
 // domain later, and a code that two hosts share would lead to the wrong link. Unless the user has chosen a domain, the
 // default one therefore takes such a host only if no other host of the file would share it.
 import { hostNameOf } from '@shortlink/client/codes.ts';
+import type { Problem } from '../model/messages.ts';
 import type { DomainChoice } from './link-domains.ts';
 import type { LinkRow } from './link-rows.ts';
 
@@ -37,7 +38,10 @@ export class UnknownHosts {
       const isOwnDomain = row.isOwnExport === true || this.#domains.retiredHosts.has(hostNameOf(row.host));
       if (!isOwnDomain && (this.#isSingleHost ??= await this.#hasSingleHost())) continue;
       if (this.rejected.size < rejectedMax) this.rejected.add(row.host);
-      const message = `${row.host} is not a configured domain; pass --add-domain HOST to add it, or --domain default to merge its links into the default domain`;
+      const message: Problem = {
+        text: `${row.host} is not a configured domain`,
+        remedies: [{ change: 'addDomain' }, { change: 'mergeDomains' }],
+      };
       placed[i] = { line: row.line, status: 'invalid', message };
     }
     return placed;

@@ -1,11 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 import readXlsxFile from 'read-excel-file/universal';
+import { cliWording } from '../../../node/src/cli/client/import-advice.ts';
+import { describe } from '../model/messages.ts';
+import type { Message } from '../model/messages.ts';
 import type { ReadOptions } from '../model/source.ts';
 import { openImport } from '../open-import.ts';
 import type { LinkRow } from '../rows/link-rows.ts';
 
 type Options = ReadOptions & { readonly name?: string };
 
+const inCliWords = (message: Message): string => describe(message, cliWording);
+
+function worded(row: LinkRow) {
+  return row.link === undefined
+    ? { ...row, message: inCliWords(row.message) }
+    : { ...row, warnings: row.warnings.map(inCliWords) };
+}
+
+/** The messages of the result are worded as the CLI prints them. */
 export async function readRows(content: string | Uint8Array, options: Options = {}, partBytes = 65_536) {
   const bytes = Buffer.from(content);
   async function* parts() {
@@ -21,7 +33,7 @@ export async function readRows(content: string | Uint8Array, options: Options = 
   });
   const rows: LinkRow[] = [];
   for await (const some of opened.links()) rows.push(...some);
-  return { rows, format: opened.format, notices: opened.notices().join('\n') };
+  return { rows: rows.map(worded), format: opened.format, notices: opened.notices().map(inCliWords).join('\n') };
 }
 
 /** Returns the link of each row. For a row that yields no link, returns its line number, status and message instead. */

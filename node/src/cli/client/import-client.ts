@@ -6,12 +6,13 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import type { ImportOwners } from '@shortlink/importer/import-owners.ts';
-import { adviceOf } from '@shortlink/importer/model/questions.ts';
+import { describe } from '@shortlink/importer/model/messages.ts';
 import { ImportError } from '@shortlink/importer/model/source.ts';
 import type { ImportFile, Parsers, ReadOptions } from '@shortlink/importer/model/source.ts';
 import { openImport } from '@shortlink/importer/open-import.ts';
 import { changeNotices, hostNotices, runImport } from '@shortlink/importer/run-import.ts';
 import type { ImportOptions, ImportSummary } from '@shortlink/importer/run-import.ts';
+import { cliWording, errorText } from './import-advice.ts';
 import { ImportReport } from './import-report.ts';
 import { withInputFile } from './input-file.ts';
 import type { InputOptions } from './input-file.ts';
@@ -51,19 +52,8 @@ interface Committed {
   readonly written?: { readonly text: string; readonly fields: object };
 }
 
-const hints: Readonly<Partial<Record<keyof ReadOptions, string>>> = {
-  columns: '; pass --columns FIELD=COLUMN with a heading or a column number, such as url=2',
-  separator: '; pass --separator, which can be none',
-  sheet: '; pass --sheet with the name of the list to import',
-  encoding: '; save the file as UTF-8 ("CSV UTF-8" in Excel), or pass --encoding with a name such as windows-1252',
-};
-
 const ignoredTotalsNotice =
   'existing links keep their click totals, because the file may include the clicks counted here; pass --columns clicks=COLUMN to replace the imported totals';
-
-function hintFor({ option = 'format', answers }: ImportError): string {
-  return answers.length > 0 ? `; ${adviceOf(answers)}` : (hints[option] ?? '');
-}
 
 /** @throws CliError */
 export async function importFile(io: Io, destination: Destination, importing: ImportRequest): Promise<void> {
@@ -94,7 +84,7 @@ export async function withImportFile(
       );
   } catch (error) {
     if (error instanceof ImportError)
-      throw new CliError('usage', `${path}: ${error.message}${hintFor(error)}`, {
+      throw new CliError('usage', `${path}: ${errorText(error)}`, {
         cause: error,
       });
     const reason = error instanceof CliError ? undefined : systemFailure(error);
@@ -139,6 +129,7 @@ export async function importOnce(
   const summary = await runImport(api, owners?.resolve(batches) ?? batches, {
     ...importing,
     readOptions: importing,
+    wording: cliWording,
     reread: links,
     onBatch,
     signal,
@@ -155,7 +146,7 @@ export async function importOnce(
     ...(summary.hasIgnoredTotals === true ? [ignoredTotalsNotice] : []),
     ...hostNotices(summary, domain),
     ...more,
-  ];
+  ].map((notice) => describe(notice, cliWording));
   const { updated, restored, ...others } = summary.counts;
   const totals = { ...others, ...(onConflict === 'update' && { updated, restored }) };
   if (isJson) output.endJson({ format, dryRun, ...totals, ...written?.fields, notices: all });

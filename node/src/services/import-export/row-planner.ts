@@ -96,13 +96,13 @@ export class RowPlanner {
     if (found !== undefined) {
       const plan = this.#existing(row, found);
       const how = own.includes(found) ? note : `the link to ${row.link.url} was reused`;
-      return plan.status === 'exists' ? withNotes(plan, how, plan.message) : plan;
+      return plan.status === 'exists' ? withReason(withNotes(plan, how, plan.message), row, how) : plan;
     }
     if (reuse && obstacle !== undefined)
       return { status: 'invalid', message: `reuse cannot be combined with ${obstacle}; give the row an unused code` };
     const code = reusable?.unused ?? sequences[0]?.unused;
     if (code === undefined) return { status: 'conflict', message: 'other links have all the codes for this row' };
-    return this.#create(row, code, note);
+    return withReason(this.#create(row, code, note), row, note);
   }
 
   #derivationNote({ code, link }: LiveRow): string {
@@ -247,4 +247,9 @@ function wasChanged({ revision, createRevision }: Link): boolean {
 function wasReusable(row: LiveRow, { code, link }: UsedCode): boolean {
   if (link === undefined || !hasWantedPlace({ ...link, code }, wantedOf(row))) return false;
   return differencesOf(row, link).every((name) => wasChanged(link) && restrictions.has(name));
+}
+
+/** Marks the result of a row without a code if `note`, which says how it got one, is its whole message. */
+function withReason(plan: Plan, row: LiveRow, note: string): Plan {
+  return row.code === undefined && plan.message === note ? { ...plan, reason: 'codeAssigned' } : plan;
 }

@@ -52,8 +52,9 @@ export async function assertDiscardable(
   if (!again || discard === undefined) return;
   for (const id of await findReplaced(context, source, options)) {
     if (discard.includes(id) || !(await hasUploads(context.to.objects, id))) continue;
-    throw new RebuildError((names) =>
-      `this restore would replace cluster ${id}, which may have newer data; restore that cluster with ${names.cluster} ${id} ` +
+    throw new RebuildError(
+      (names) =>
+        `this restore would replace cluster ${id}, which may have newer data; restore that cluster with ${names.cluster} ${id} ` +
         `and without ${names.again}, or give up its data with ${names.discard} ${id}`,
     );
   }
