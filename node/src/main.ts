@@ -159,7 +159,8 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
   logger.info({ nodeId, version }, 'node started');
 
   await stop;
-  await shutDown(config, reasons, { ...shared, ops, engine, listeners, counts: listeners.counts, parts, onFatal });
+  const { counts } = listeners;
+  await shutDown(config, reasons, { ...shared, ops, engine, listeners, counts, chunks, parts, onFatal });
 }
 
 /** @returns a function that removes the file */

@@ -3,12 +3,17 @@ import { pino } from 'pino';
 import { expect, test, vi } from 'vitest';
 import { loadConfig } from './config/load.ts';
 import { shutDown } from './shutdown.ts';
+import type { RunningNode } from './shutdown.ts';
 
 /**
  * Shuts down a node with stub components. `fatal` collects all `onFatal` messages. `whileServing` returns only the
  * messages that were reported before the engine was drained.
  */
-function stop(shutdown: Readonly<Record<string, number>>, parts = new AsyncDisposableStack()) {
+function stop(
+  shutdown: Readonly<Record<string, number>>,
+  parts = new AsyncDisposableStack(),
+  more: Partial<RunningNode> = {},
+) {
   const options = { 'node.name': 'a', 'data.dir': '/data', 'cluster.initialNodes': 'a=127.0.0.1:8083', ...shutdown };
   const argv = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
   const loaded = loadConfig({ argv, env: {}, file: undefined });
@@ -27,6 +32,7 @@ function stop(shutdown: Readonly<Record<string, number>>, parts = new AsyncDispo
     parts,
     logger: pino({ level: 'silent' }),
     onFatal: (message) => void fatal.push(message),
+    ...more,
   });
   return { done, fatal, whileServing: () => whileServing };
 }
@@ -35,6 +41,18 @@ test('the shutdown timeout starts after shutdown.lameDuckMs', async () => {
   const { done, whileServing } = stop({ 'shutdown.lameDuckMs': 400, 'shutdown.timeoutMs': 100 });
   await done;
   expect(whileServing()).toEqual([]);
+});
+
+test('the final checkpoints follow the last counts, and their failure is logged before the node stops', async () => {
+  const steps: string[] = [];
+  const parts = new AsyncDisposableStack();
+  parts.defer(() => void steps.push('stop'));
+  await stop({ 'shutdown.lameDuckMs': 0 }, parts, {
+    counts: { beginShutdown: () => {}, close: async () => steps.push('counts') - 1 },
+    chunks: { finalCheckpoints: async () => `after ${steps.join()}` },
+    logger: pino({ level: 'error' }, { write: (line) => void steps.push(line) }),
+  }).done;
+  expect(steps).toEqual(['counts', expect.stringMatching(/after counts.*may lack the last writes/), 'stop']);
 });
 
 test('a hung shutdown times out', async () => {

@@ -31,6 +31,21 @@ export async function loseDatabase(life: Life): Promise<void> {
   });
 }
 
+/** A planned restore after a clean stop must have every acknowledged write. */
+export async function stopAndRestore(life: Life): Promise<void> {
+  const { cluster, users } = life;
+  await cluster.pass(2 * minuteMs, minuteMs);
+  await users.write(cluster, 10);
+  life.note('the nodes are stopped cleanly, and restored from the object store');
+  const flags = ['--replace', ...cluster.clusterFlag(cluster.stores.objects)];
+  await cluster.stop();
+  await life.checking('restored clusters work', async () => {
+    await restore(cluster, flags);
+    await users.checkLinks(cluster);
+  });
+  await life.checkRecovery();
+}
+
 export async function restoreBackup(life: Life): Promise<void> {
   const { cluster, users, random, world } = life;
   const ageMs = random.pick([0, 30 * dayMs, 400 * dayMs, 10 * yearMs, 50 * yearMs]);

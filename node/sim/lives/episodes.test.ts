@@ -7,6 +7,7 @@ it.each([
   'cloneVolumes',
   'revertVolumes',
   'revertObjects',
+  'stopAndRestore',
   'rehearse',
   'damageDisk',
   'installBeforeRestoring',

@@ -3,7 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { awaitHealth, followAdvice } from './administrator.ts';
 import { cloneVolumes, rehearse, revertVolumes } from './copies.ts';
-import { damageDisk, loseDatabase, restoreBackup, revertObjects } from './disasters.ts';
+import { damageDisk, loseDatabase, restoreBackup, revertObjects, stopAndRestore } from './disasters.ts';
 import { faults, namesOf, outages, setWrongClock, someMachines } from './faults.ts';
 import type { ActiveFault, Fault } from './faults.ts';
 import type { Life } from './life.ts';
@@ -27,6 +27,7 @@ const episodes: readonly Episode[] = [
   loseDatabase,
   restoreBackup,
   revertObjects,
+  stopAndRestore,
   damageDisk,
   damageDisk,
   cloneVolumes,

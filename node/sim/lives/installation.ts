@@ -5,6 +5,7 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import { formatProblem } from '@shortlink/common/options.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import type { Config, FlatConfig } from '../../src/config/options.ts';
+import { awaitFinalCheckpoints } from '../../src/engine/recovery/backup/final-checkpoints.ts';
 import { newRecentProblems } from '../../src/services/admin/cluster-health.ts';
 import { FakePlatter } from '../disk/disk.ts';
 import { MemoryChunkFiles } from '../disk/memory-chunk-files.ts';
@@ -101,6 +102,19 @@ export class Installation {
   async crash(machines: readonly Machine[] = this.machines): Promise<void> {
     await sleep(this.#world, this.#random.int(pollMs));
     this.kill(machines);
+  }
+
+  /** Stops the nodes gracefully, in turn or at once. */
+  async stop(): Promise<void> {
+    const groups = this.#random.chance(0.5) ? [this.machines] : this.machines.map((machine) => [machine]);
+    for (const group of groups) await Promise.all(group.map(async (machine) => this.#stop(machine)));
+  }
+
+  async #stop(machine: Machine): Promise<void> {
+    const { chunks, config } = defined(this.#processes.get(machine), 'a running node');
+    const failure = await awaitFinalCheckpoints(chunks.context, config.shutdown.timeoutMs);
+    if (failure !== undefined) this.#world.note('log', `${machine.name} stops without checkpoints: ${failure}`);
+    this.kill([machine]);
   }
 
   kill(machines: readonly Machine[] = this.machines): void {

@@ -120,6 +120,15 @@ export const lifeMutants: readonly LifeMutant[] = [
     ],
   },
   {
+    name: 'a clean stop takes no checkpoint',
+    breaks: 'restored clusters work',
+    episode: 'stopAndRestore',
+    likelySeed: 1,
+    source: [
+      { file: 'engine/recovery/backup/final-checkpoints.ts', from: 'if (map === undefined) return', to: 'return' },
+    ],
+  },
+  {
     name: 'a second restore leaves two current clusters',
     breaks: 'current backups restore',
     episode: 'restoreTwice',

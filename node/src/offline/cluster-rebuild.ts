@@ -130,10 +130,9 @@ async function prefill<T>(nodes: RebuildRequest['nodes'], fill: (store: KvEngine
   try {
     result = await fill(store);
   } finally {
-    await store.close();
+    // Otherwise each copy would repeat the flush.
+    await store.closeFlushed();
   }
-  // Reopening the database flushes its write-ahead log into tables, so that this work is not repeated for each copy.
-  await (await RocksKvEngine.open({ path })).close();
   for (const other of others) await copyDurably(path, other);
   return result;
 }
@@ -161,6 +160,6 @@ async function checkTarget({ to, random }: RebuildContext, url: string, { onWarn
 
 async function closeVolume(volume: RocksKvEngine, dataDir: string): Promise<void> {
   const identity = readIdentity(volume);
-  await volume.close();
+  await volume.closeFlushed();
   if (identity !== undefined) writeNodeIdFile(dataDirPaths(dataDir), identity.nodeId);
 }

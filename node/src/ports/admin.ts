@@ -123,6 +123,8 @@ export interface ReplicaStatus {
   readonly stateHash: string;
   /** False once the replica's state hash has differed from the leader's. Such a replica no longer serves requests. */
   readonly healthy: boolean;
+  /** The index that a checkpoint must reach, because a node has requested one. */
+  readonly wantedCheckpoint?: number | undefined;
 }
 
 /** The reason why a node that is configured with a region is not a working member of the cluster. */

@@ -29,7 +29,7 @@ import type { ColumnOptions } from './rocks-kv-reader.ts';
 import { RocksKvReader, columnOptions } from './rocks-kv-reader.ts';
 import type { RocksBudget } from './rocks-options.ts';
 import { defaultRocksBudget, openOptions } from './rocks-options.ts';
-import { checkStoreFiles, findStore, recordManifestSize } from './store-files.ts';
+import { checkStoreFiles, findStore, recordFlush, recordManifestSize } from './store-files.ts';
 import type { WalCheck } from './wal-scan.ts';
 
 export interface RocksOpenOptions {
@@ -58,6 +58,7 @@ const syncWrite: { readonly sync: boolean } = { sync: true };
 /** One instance per process owns the database. Other threads read through its `handle`. */
 export class RocksKvEngine implements KvEngine {
   readonly #path: string;
+  readonly #budget: RocksBudget | undefined;
   readonly #db: DatabaseContext;
   readonly #columns: ColumnOptions;
   readonly #gate: RocksGate;
@@ -67,8 +68,14 @@ export class RocksKvEngine implements KvEngine {
   /** The result of checking the write-ahead logs before the database was opened. */
   readonly walCheck: WalCheck;
 
-  private constructor(path: string, db: DatabaseContext, columns: ColumnOptions, walCheck: WalCheck) {
+  private constructor(
+    { path, budget }: RocksOpenOptions,
+    db: DatabaseContext,
+    columns: ColumnOptions,
+    walCheck: WalCheck,
+  ) {
     this.#path = path;
+    this.#budget = budget;
     this.#db = db;
     this.#columns = columns;
     this.#gate = new RocksGate();
@@ -106,7 +113,7 @@ export class RocksKvEngine implements KvEngine {
     const walCheck = checkStoreFiles(path, found);
     const created = binding.db_init(options.keeper ?? path);
     const opened = await openNative(created, { ...native, createIfMissing: found === 'missing' });
-    const engine = new RocksKvEngine(path, opened.db, columnOptions(opened.families), walCheck);
+    const engine = new RocksKvEngine(options, opened.db, columnOptions(opened.families), walCheck);
     engine.#recordManifestSize();
     return engine;
   }
@@ -182,6 +189,23 @@ export class RocksKvEngine implements KvEngine {
         else reject(storeError(error, 'closing'));
       });
     });
+  }
+
+  /**
+   * Closes the database so that it needs no write-ahead log. The binding cannot flush memtables, but RocksDB moves the
+   * log into tables when it opens a database.
+   * @returns the error if the log is still needed, for example because the disk is full.
+   */
+  async closeFlushed(): Promise<StoreCorruptError | StoreFailedError | undefined> {
+    await this.close();
+    try {
+      await (await RocksKvEngine.open({ path: this.#path, budget: this.#budget, mustExist: true })).close();
+    } catch (error) {
+      if (error instanceof StoreCorruptError || error instanceof StoreFailedError) return error;
+      throw error;
+    }
+    recordFlush(this.#path);
+    return undefined;
   }
 
   /**

@@ -21,6 +21,8 @@ import { checkWal } from './wal-scan.ts';
 const tornTailsFile = 'torn-tails.json';
 /** Records the name of a manifest, and how many of its bytes are known to be durable. */
 const manifestSizeFile = 'manifest-size';
+/** Names a manifest whose tables have every write. RocksDB begins a new manifest before it accepts another write. */
+const flushedFile = 'flushed';
 
 /**
  * Returns whether a directory contains a database. Without CURRENT, RocksDB would create an empty database next to the
@@ -42,12 +44,12 @@ export function findStore(path: string): 'missing' | 'present' {
  */
 export function checkStoreFiles(path: string, found: 'missing' | 'present'): WalCheck {
   if (found === 'missing') {
-    // Remove the recorded manifest size, because a new database reuses the manifest names of any earlier database in
+    // Remove the records about manifests, because a new database reuses the manifest names of any earlier database in
     // this directory.
-    removeFileDurably(join(path, manifestSizeFile));
+    for (const name of [manifestSizeFile, flushedFile]) removeFileDurably(join(path, name));
     return { kind: 'clean', files: 0, operations: 0 };
   }
-  checkLogExists(path);
+  if (readText(path, flushedFile) !== `${currentManifest(path)}\n`) checkLogExists(path);
   checkManifestSize(path);
   const accepted = readTornTails(path);
   const check = checkWal(path, accepted);
@@ -102,6 +104,15 @@ export function recordManifestSize(path: string): void {
   } catch {
     // Ignore errors, so that a full disk does not prevent the store from closing. The previously recorded size is still
     // valid, and no data depends on recording the new size.
+  }
+}
+
+/** Records that a closed database needs no write-ahead log. */
+export function recordFlush(path: string): void {
+  try {
+    writeFileAtomic(join(path, flushedFile), utf8(`${currentManifest(path)}\n`));
+  } catch {
+    // Without the record, the next start only requires the empty log to exist.
   }
 }
 

@@ -345,7 +345,7 @@ function whyNotRaised(to: number, { newest, behind }: LevelReport, map: ClusterM
 function replicaStatus(replica: Replica, hasLeftRaft: boolean): ReplicaStatus {
   const status = hasLeftRaft ? ({ ...replica.status(), role: 'follower', lead: 0 } as const) : replica.status();
   const { voters, learners } = replica.machine.confState;
-  const { revision, timeMs, stateHash } = replica.machine.status();
+  const { revision, timeMs, stateHash, wantedCheckpoint } = replica.machine.status();
   const isLearner = learners.includes(replica.key.replicaId);
   const role = status.role === 'preCandidate' ? 'candidate' : status.role;
   return {
@@ -364,5 +364,6 @@ function replicaStatus(replica: Replica, hasLeftRaft: boolean): ReplicaStatus {
     shardTimeMs: timeMs,
     stateHash,
     healthy: replica.healthy,
+    wantedCheckpoint,
   };
 }

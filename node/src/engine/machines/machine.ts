@@ -43,6 +43,8 @@ export interface MachineStatus {
   readonly revision: number;
   readonly timeMs: number;
   readonly stateHash: string;
+  /** The index that a checkpoint must reach, if this replica has received a request for one as the leader. */
+  readonly wantedCheckpoint?: number | undefined;
   /** The generations in the hot tier, newest first. The first one is active. */
   readonly generations: readonly { readonly id: number; readonly rows: number }[];
 }

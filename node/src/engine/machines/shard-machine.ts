@@ -116,6 +116,7 @@ export class ShardMachine implements Machine {
   readonly #size: SizeGauge;
   /** All entries up to this index have been written to the store. */
   #writtenIndex: number;
+  #wantedCheckpoint: number | undefined;
 
   constructor(options: ShardMachineOptions) {
     this.#options = options;
@@ -166,7 +167,8 @@ export class ShardMachine implements Machine {
 
   status(): MachineStatus {
     const { revision, timeMs, stateHash, generations } = this.#state;
-    return { revision, timeMs, stateHash, generations: generations.map(({ id, rows }) => ({ id, rows })) };
+    const hot = generations.map(({ id, rows }) => ({ id, rows }));
+    return { revision, timeMs, stateHash, generations: hot, wantedCheckpoint: this.#wantedCheckpoint };
   }
 
   size(): ShardSize {
@@ -197,6 +199,7 @@ export class ShardMachine implements Machine {
     });
     const { commands, counts } = prepareRequests(this.#withinCapacity(requested, reject), context, reject);
     if (commands.length === 0) return undefined;
+    if (commands.some(requestsCheckpoint)) this.#wantedCheckpoint = this.#state.appliedIndex + 1;
     const hold = this.#housekeeping.hold(this.#state, nowMs);
     const time = { timeMs: nowMs, ...hold, idempotencyWindowMs: this.#options.idempotencyWindowMs };
     const content = { ...time, commands: this.#annotated(commands, nowMs) };
@@ -398,4 +401,9 @@ export function putInitialShardState(
   const { confState, index: appliedIndex, term: appliedTerm } = start;
   const state = { ...initialShardState(confState), ...known, confState, appliedIndex, appliedTerm };
   batch.put('state', shardStateKey(start.scope), encodeShardState(state));
+}
+
+/** A `forget` without objects changes nothing, so nodes use it to request a checkpoint. */
+function requestsCheckpoint(command: Command): boolean {
+  return command.type === 'forget' && command.objects.length === 0;
 }

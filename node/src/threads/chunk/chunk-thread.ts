@@ -20,7 +20,8 @@ import { RemoteEngine } from '../../engine/client/remote-engine.ts';
 import type { ChunkContext, ChunkObserver } from '../../engine/cold/base/chunk-context.ts';
 import { ObjectStoreHealth } from '../../engine/cold/object-store/object-store-health.ts';
 import { openChunkWork } from '../../engine/cold/open-chunk-work.ts';
-import type { ChunkWorkPorts } from '../../engine/cold/open-chunk-work.ts';
+import type { ChunkWork, ChunkWorkPorts } from '../../engine/cold/open-chunk-work.ts';
+import { awaitFinalCheckpoints } from '../../engine/recovery/backup/final-checkpoints.ts';
 import { watchSalvageMarker } from '../../engine/recovery/salvage/watch-marker.ts';
 import { ChunkProblems } from '../health/chunk-problems.ts';
 import { ProblemReporter } from '../health/problem-reporter.ts';
@@ -65,6 +66,21 @@ function reportProblems(engine: RemoteEngine, context: ChunkContext, storeHealth
     problemIf('ObjectStoreUnchecked', context.mayWrite() ? undefined : 'the check has not passed yet'),
   );
   return problems;
+}
+
+function execute(command: ChunkThreadCommand, { context, backups, maintenance }: ChunkWork): void {
+  const tools = { clock: systemClock, onError: fatal };
+  switch (command.type) {
+    case 'backups':
+      return serveCalls(backups, portChannel(command.port), soon, tools);
+    case 'maintenance':
+      return serveCalls(maintenance, portChannel(command.port), soon, tools);
+    case 'checkpoint':
+      void awaitFinalCheckpoints(context, command.timeoutMs).then(
+        (failure) => root.report({ type: 'checkpointed', failure }),
+        fatal,
+      );
+  }
 }
 
 root.run(async () => {
@@ -112,7 +128,8 @@ root.run(async () => {
   parts.defer(() => coldTier.close());
   const backupPorts = parts.use(openBackups(config, { ...ports, coldTier, metrics, logger }));
   const settings = chunkWorkSettings(config);
-  const { context, driver, maintenance, backups } = openChunkWork({ ...ports, backups: backupPorts }, settings);
+  const work = openChunkWork({ ...ports, backups: backupPorts }, settings);
+  const { context, driver } = work;
   copies.onBatch((corrupt) => {
     for (const { name } of corrupt) {
       driver.unreadable.suspect(name);
@@ -130,8 +147,5 @@ root.run(async () => {
   // `started`.
   setImmediate(() => lowerThreadPriority(niceIncrement));
   root.reportMetrics(reportIntervalMs);
-  return ({ type, port }) =>
-    type === 'backups'
-      ? serveCalls(backups, portChannel(port), soon, { clock: systemClock, onError: fatal })
-      : serveCalls(maintenance, portChannel(port), soon, { clock: systemClock, onError: fatal });
+  return (command) => execute(command, work);
 });

@@ -27,6 +27,7 @@ export interface ChunkThreadsOptions {
 export class ChunkThreads {
   readonly #builder: WorkerThread<ChunkThreadCommand, ChunkReport>;
   readonly #reader: ColdWorker;
+  readonly #checkpointed = Promise.withResolvers<string | undefined>();
 
   constructor({ connectEngine, onMetrics, onNotice, onFatal, ...node }: ChunkThreadsOptions) {
     const { port1, port2 } = new MessageChannel();
@@ -41,7 +42,11 @@ export class ChunkThreads {
         name: 'chunk',
         data,
         transfer: [data.engine, data.copies, data.coldTier],
-        onReport: (report) => (report.type === 'hasChunks' ? this.#reader.start() : onNotice(report.message)),
+        onReport: (report) => {
+          if (report.type === 'hasChunks') this.#reader.start();
+          else if (report.type === 'checkpointed') this.#checkpointed.resolve(report.failure);
+          else onNotice(report.message);
+        },
       },
       { onFatal, onMetrics: (metrics) => onMetrics('chunk', metrics) },
     );
@@ -68,6 +73,12 @@ export class ChunkThreads {
   /** Opens a channel through which another thread can request backups. */
   connectBackups(): MessagePort {
     return this.#builder.connect((port) => ({ type: 'backups', port }));
+  }
+
+  /** Waits until the object store has this node's writes. Returns the reason if it may not. Call it only once. */
+  async finalCheckpoints(timeoutMs: number): Promise<string | undefined> {
+    this.#builder.send({ type: 'checkpoint', timeoutMs });
+    return this.#checkpointed.promise;
   }
 
   /** Stops both threads. All other threads must have stopped reading from chunks. */

@@ -52,7 +52,7 @@ import { EngineGauges, meteredObserver } from './engine-metrics.ts';
 import { engineConfig } from './engine-settings.ts';
 import { formationGuard } from './formation-guard.ts';
 import { MemberMonitor } from './member-monitor.ts';
-import { openKv } from './open-kv.ts';
+import { closeKv, logTornTails, openKv } from './open-kv.ts';
 import { PartitionDetector } from './partition-detector.ts';
 import { Ticker } from './ticker.ts';
 import { ZoneFile } from './zone-file.ts';
@@ -217,7 +217,8 @@ function withSimulatedDelay(peers: Peers, open: OpenParts): Peers {
 
 async function start(): Promise<(command: EngineThreadCommand) => void> {
   const kv = await openKv(config, keeper);
-  parts.defer(async () => kv.close());
+  logTornTails(kv, logger);
+  parts.defer(async () => closeKv(kv, logger));
   const random = new SystemRandom();
   const volume = new Volume(kv, config.node.name, random);
   const { nodeId } = volume;

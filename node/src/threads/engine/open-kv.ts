@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Opens the node's database in `data.dir`, and adds advice for operators to any error.
+// Opens and closes the node's database in `data.dir`, and adds advice for operators to any error.
+import type { Logger } from 'pino';
 import { isLocked } from '../../adapters/rocksdb/rocks-errors.ts';
 import { RocksKvEngine } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { hasNodeIdFile, ownerAdvice, prepareDataDir } from '../../adapters/system/data-dir.ts';
@@ -41,4 +42,19 @@ export async function openKv(config: Config, keeper?: bigint): Promise<RocksKvEn
     const message = isLocked(error.cause) ? ownerAdvice(paths) : `${error.message}; ${advice}`;
     throw new StoreFailedError(message, { cause: error });
   }
+}
+
+export function logTornTails({ walCheck }: RocksKvEngine, logger: Logger): void {
+  if (walCheck.kind !== 'tornTail') return;
+  for (const { file, offset, sizeBytes, reason } of walCheck.tails)
+    logger.warn(
+      { file, offset, discardedBytes: sizeBytes - offset, reason },
+      'discarded the incomplete end of the write-ahead log, which is normal only after a crash',
+    );
+}
+
+export async function closeKv(kv: RocksKvEngine, logger: Logger): Promise<void> {
+  const failure = await kv.closeFlushed();
+  if (failure !== undefined)
+    logger.error({ reason: failure.message }, 'cannot flush the database, so it still needs its write-ahead log');
 }

@@ -148,10 +148,10 @@ export interface CorruptCopy {
 }
 
 /** Serve another thread's maintenance requests (garbage collection and scrub) or backup requests on this port. */
-export interface ChunkThreadCommand {
-  readonly type: 'maintenance' | 'backups';
-  readonly port: MessagePort;
-}
+export type ChunkThreadCommand =
+  | { readonly type: 'maintenance' | 'backups'; readonly port: MessagePort }
+  /** Wait for the final checkpoints, and report `checkpointed`. */
+  | { readonly type: 'checkpoint'; readonly timeoutMs: number };
 
 /** Serve another thread's chunk reads on this port. */
 export interface ColdThreadCommand {
@@ -166,6 +166,7 @@ export interface ColdThreadCommand {
  */
 export type ChunkReport =
   | { readonly type: 'notice'; readonly message: string | undefined }
+  | { readonly type: 'checkpointed'; readonly failure: string | undefined }
   /** Sent once, when the cluster has a chunk. */
   | { readonly type: 'hasChunks' };
 

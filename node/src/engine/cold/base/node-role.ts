@@ -35,6 +35,8 @@ export interface NodeRole {
   readonly lowDiskShards: ReadonlySet<ShardId>;
   readonly replicas: ReadonlyMap<ShardId, LocalReplica>;
   readonly appliedIndexes: ReadonlyMap<ShardId, number>;
+  /** The indexes that the checkpoints of some shards must reach, because nodes have requested them. */
+  readonly wantedCheckpoints: readonly (readonly [ShardId, number])[];
   /**
    * The ring and `placement` include only nodes in this node's region, so a leader counts only copies in the home
    * region.
@@ -80,6 +82,9 @@ export class RoleReader {
       lowDiskShards: new Set(lowDiskShards),
       replicas: this.#localReplicas(),
       appliedIndexes: new Map(replicas.map(({ shard, appliedIndex }) => [shard, appliedIndex])),
+      wantedCheckpoints: replicas.flatMap(({ shard, wantedCheckpoint: index }) =>
+        index === undefined ? [] : [[shard, index] as const],
+      ),
       ring: this.#ring,
       placement,
       reportedPlacement: reportedPlacement(placement, { map, self, unreachable }),

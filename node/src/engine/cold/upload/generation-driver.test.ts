@@ -22,6 +22,7 @@ const role: NodeRole = {
   isClockTrusted: true,
   lowDiskShards: new Set<number>(),
   appliedIndexes: new Map(),
+  wantedCheckpoints: [],
   replicas: new Map(),
   ring: buildRing(1, ringMembers(map.nodes)),
   placement: { ringEpoch: 1, nodes: ['n1'], redundancy: 1 },

@@ -90,7 +90,7 @@ export class BackupSchedule {
   round(shards: readonly WatchedShard[], role: NodeRole, wanted: Iterable<readonly [ShardId, number]> = []): void {
     this.#followTimeline();
     this.#syncLedShards(role);
-    for (const [shard, index] of wanted)
+    for (const [shard, index] of [...wanted, ...role.wantedCheckpoints])
       if (this.#backups.get(shard)?.requestCheckpoint(index) === true) this.#dueAtMs.delete(shard);
     this.#context.observer.checkpointAges(
       new Map([...this.#backups].map(([shard, { checkpointAgeMs }]) => [shard, checkpointAgeMs])),
