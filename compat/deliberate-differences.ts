@@ -182,4 +182,14 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     step: 'Every cluster keeps expired links indefinitely',
     interfaces: ['options > node > links.keepExpiredDays > default changed from none to 0'],
   },
+  {
+    step: '`backup create` and `cluster keep-history` wait for their backup',
+    interfaces: [
+      'commands > shortlink > backup create > --wait > default changed from false to true',
+      'commands > shortlink > cluster keep-history > --wait > default changed from false to true',
+      'commands > kubectl shortlink > backup create > --wait > default changed from false to true',
+      'commands > kubectl shortlink > backup verify > --wait > default changed from false to true',
+      'commands > kubectl shortlink > backup delete > --wait > default changed from false to true',
+    ],
+  },
 ];

@@ -1357,7 +1357,7 @@ export interface BackupStatus {
     readonly reason: "BackupDamaged" | "BackupOverdue" | "BackupUnlocked" | "VerificationOverdue";
     readonly message: string;
   };
-  /** Present if other clusters have backups in the store, so that a restore must name its cluster. */
+  /** Present if a restore must name its cluster, because others share the backup store or the object store, or if the last job that creates or prunes backups failed. */
   readonly warning?: string;
   /** Pending and recent jobs, oldest first. */
   readonly jobs: ReadonlyArray<BackupJob>;

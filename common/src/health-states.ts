@@ -7,7 +7,7 @@ const storeWork = ['uploads', 'checkpoints', 'backups', 'retention'] as const;
 export const allWork = [...storeWork, 'clicks'] as const;
 export type Work = (typeof allWork)[number];
 
-/** Most severe first. A `critical` state lasts until an administrator decides which data to keep. */
+/** Most severe first. A `critical` state stops all writes, or needs a decision about which data to keep. */
 export const severities = ['critical', 'warning', 'unknown'] as const;
 
 export interface HealthState {
@@ -39,6 +39,13 @@ export const healthStates = {
     meaning:
       'The object store contains another history of this cluster, for example after its volumes were rolled back.',
     todo: 'Decide [which history to keep](../operations/runbooks/ShortLinkHistoryDiverged.md).',
+  },
+  WritesRejected: {
+    severity: 'critical',
+    affects: [],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A node rejects every new link and key, because each shard lacks a leader or space.',
+    todo: 'Fix the cause, which another state reports, such as `DiskFull` or `ShardWithoutLeader`.',
   },
   BackupStoreUnsafe: {
     severity: 'warning',
@@ -154,14 +161,14 @@ export const healthStates = {
     alert: 'ShortLinkBackupsNotCurrent',
     meaning:
       'A scheduled backup has not completed, or the newest backup is not in the backup store or has a future date.',
-    todo: 'Run `shortlink backup create --wait`, which shows the error.',
+    todo: 'Run `shortlink backup create`, which shows the error.',
   },
   BackupFailed: {
     severity: 'warning',
     affects: ['backups'],
     alert: 'ShortLinkBackupsNotCurrent',
     meaning: 'The last attempt to create a backup or to delete expired ones failed.',
-    todo: 'Fix the cause in the message, and run `shortlink backup create --wait`.',
+    todo: 'Fix the cause in the message, and run `shortlink backup create`.',
   },
   BackupUnlocked: {
     severity: 'warning',
@@ -176,7 +183,7 @@ export const healthStates = {
     alert: 'ShortLinkBackupsNotCurrent',
     meaning:
       'The newest backup cannot be read or failed its verification, or a scheduled verification has not completed.',
-    todo: 'Run `shortlink backup verify --wait`, which shows the error.',
+    todo: 'Run `shortlink backup verify`, which shows the error.',
   },
   PublicUrlCaptured: {
     severity: 'warning',

@@ -81,7 +81,7 @@ async function show(problems: readonly HealthProblem[]) {
     log,
     gauges: metrics.report().flatMap(({ series }) => series.filter(({ value }) => value === 1)),
     availability: (await api.request('GET', '/api/v1/availability')).body,
-    info: (await runCli(['info', '--api', api.origin], { SHORTLINK_TOKEN: adminToken })).out,
+    info: await runCli(['info', '--api', api.origin], { SHORTLINK_TOKEN: adminToken }),
     notices: healthNotices(await healthFor(adminToken)),
     report,
     resource: resourceFor(report),
@@ -90,7 +90,8 @@ async function show(problems: readonly HealthProblem[]) {
 
 test('a cluster without problems is healthy everywhere', async () => {
   const { info, resource, ...rest } = await show([]);
-  expect(info).toContain('health: healthy');
+  expect(info.exitCode).toBe(0);
+  expect(info.out).toContain('health: healthy');
   expect(rest).toMatchObject({ log: [], gauges: [], notices: [], availability: { health: 'healthy' } });
   expect(resource).toMatchObject({ summary: 'Healthy', events: [] });
   for (const type of Object.values(conditionOf)) expect(resource.condition(type)?.status, type).toBe('True');
@@ -102,7 +103,8 @@ test.each(healthReasons)('%s is shown everywhere, and does not affect readiness'
   expect(log).toEqual([expect.stringContaining(message)]);
   expect(gauges).toMatchObject([{ labels: { reason, severity } }]);
   expect(availability).toMatchObject({ health: severity });
-  expect(info).toMatch(new RegExp(`health: ${severity}\\s+${reason} on node-1.*\\s+${message}`));
+  expect(info.exitCode).toBe(severity === 'critical' ? 1 : 0);
+  expect(info.out).toMatch(new RegExp(`health: ${severity}\\s+${reason} on node-1.*\\s+${message}`));
   expect(notices).toMatchObject([{ reason, cause: 'The cause.' }]);
   const text = 'Node node-1: the cause.';
   const status = severity === 'unknown' ? 'Unknown' : 'False';

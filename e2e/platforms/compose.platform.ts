@@ -143,7 +143,8 @@ test('links, the token and the CA survive when the containers are killed and rec
 });
 
 test('a backup is made and verified without any configuration', async () => {
-  const isVerified = async () => (await shortlink('backup', 'status', '--output', 'json')).includes('"verification"');
+  const isVerified = async () =>
+    (await shortlink('backup', 'status', '--output', 'json').catch(() => '')).includes('"verification"');
   await eventually('a verified backup', isVerified, 120_000);
 });
 

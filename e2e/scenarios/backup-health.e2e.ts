@@ -33,7 +33,7 @@ it(
     await expect.poll(reasons, patience).toEqual([]);
     expect((await cli(cluster, 'info')).out).toMatch(/makes no backups.*\s+health: healthy/);
     expect(await cli(cluster, 'backup', 'status')).toMatchObject({
-      exitCode: 0,
+      exitCode: 1,
       err: expect.stringContaining('makes no backups'),
     });
 
@@ -89,5 +89,5 @@ it('backups continue in order after a start with the clock a year ahead', async 
     await nextBackup();
   }
   expect((await api.listBackups()).backups.map(({ name }) => name)).toEqual(newestFirst);
-  expect(await cli(cluster, 'backup', 'status')).toMatchObject({ exitCode: 0 });
+  await expect.poll(async () => cli(cluster, 'backup', 'status'), patience).toMatchObject({ exitCode: 0 });
 }, 240_000);

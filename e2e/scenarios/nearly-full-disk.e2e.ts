@@ -33,13 +33,13 @@ it('with nearly full disks, stream writes are rejected immediately but links can
   });
 });
 
-it('a node that rejects links for lack of disk space is not healthy', async () => {
+it('a node that rejects links for lack of disk space is critical', async () => {
   await using cluster = await TestCluster.start({ nodes: 1, shards: 1 });
   const node = cluster.node(0);
   await node.terminate();
   node.start({ SHORTLINK_DATA_MIN_FREE_BYTES: '1024TiB' });
   const info = async () => cli(cluster, 'info');
-  const warning = { exitCode: 0, out: expect.stringMatching(/health: warning.*DiskFull on node0/s) };
-  await expect.poll(info, { timeout: 60_000, interval: 1000 }).toMatchObject(warning);
+  const critical = { exitCode: 1, out: expect.stringMatching(/health: critical.*WritesRejected.*DiskFull on node0/s) };
+  await expect.poll(info, { timeout: 60_000, interval: 1000 }).toMatchObject(critical);
   expect((await createLink(node, { url: 'https://example.com/', code: 'a' })).status).toBe(503);
 });

@@ -45,7 +45,10 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
   };
   cpSync(fileURLToPath(lostBackups.url), fileURLToPath(backups.url), { recursive: true });
   await succeed(cluster, 'backup create empty --wait');
-  expect((await succeed(cluster, 'backup status')).err).toMatch(/needs --cluster.*backup delete --cluster/);
+  expect(await cli(cluster, 'backup', 'status')).toMatchObject({
+    exitCode: 1,
+    err: expect.stringMatching(/needs --cluster.*backup delete --cluster/),
+  });
   await expect.poll(async () => (await api.getCluster()).health.status, { timeout: 60_000 }).toBe('healthy');
   expect((await succeed(cluster, 'backup delete --replaced')).out).toContain('nothing to do');
 
@@ -66,7 +69,7 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
   await restoreAndStart('--backup first');
   await succeed(cluster, 'backup create third --wait');
   // The health reaches the status a moment after the inspection.
-  await expect.poll(async () => (await succeed(cluster, 'backup status')).err, { timeout: 60_000 }).toBe('');
+  await expect.poll(async () => (await cli(cluster, 'backup', 'status')).err, { timeout: 60_000 }).toBe('');
   expect((await succeed(cluster, `${restore} --backup latest --dry-run`)).out).toContain('backup third');
 
   // The lost cluster had its own object store, so it could be a production cluster that is still running.

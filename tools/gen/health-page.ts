@@ -15,7 +15,10 @@ const places = [
 ];
 
 const sections = {
-  critical: ['## Critical', 'These states last until an administrator decides which data to keep.'],
+  critical: [
+    '## Critical',
+    'These states stop all writes, or last until an administrator decides which data to keep. `shortlink info` exits with code 1.',
+  ],
   warning: [
     '## Warning',
     'The work resumes automatically once the cause is fixed. A failure of the object store can be reported for three more minutes.',

@@ -66,7 +66,9 @@ const status = z
     warning: z
       .string()
       .optional()
-      .describe('Present if other clusters have backups in the store, so that a restore must name its cluster.'),
+      .describe(
+        'Present if a restore must name its cluster, because others share the backup store or the object store, or if the last job that creates or prunes backups failed.',
+      ),
     jobs: z.array(job).describe('Pending and recent jobs, oldest first.'),
   })
   .meta({ id: 'BackupStatus' });

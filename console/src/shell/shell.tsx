@@ -44,9 +44,10 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
       </header>
       <main ref={main} tabIndex={-1}>
         {availability && <OutageBanner {...availability} />}
-        {availability?.health === 'critical' && user.role === 'admin' && current?.path !== '/cluster' && (
-          <CriticalBanner />
-        )}
+        {availability?.health === 'critical' &&
+          availability.changes === 'available' &&
+          user.role === 'admin' &&
+          current?.path !== '/cluster' && <CriticalBanner />}
         <div key={user.creatorId} class="page stack">
           <RenewalNotice />
           {current?.place === 'system' && <SystemTabs user={user} current={current} />}

@@ -151,11 +151,16 @@ function ownHealth(state: InspectedState, policy: BackupPolicy, nowMs: number): 
     return problemIf('BackupsUnknown', 'the first backup is not complete');
   if (state.last !== undefined && state.inspection === undefined)
     return problemIf('BackupsUnknown', `backup ${state.last.name} has not been seen in the backup store yet`);
+  return problemIf('BackupFailed', jobFailure(state));
+}
+
+/** Returns the error of the last attempt to create a backup, or to delete expired ones. */
+export function jobFailure(state: BackupState): string | undefined {
   // Every successful backup also prunes, which resolves an earlier failure to prune.
   const created = lastAttempt(state, 'create');
   const pruned = lastAttempt(state, 'prune');
   const pruneFailure = pruned !== undefined && pruned.id > (created?.id ?? 0) ? pruned.message : undefined;
-  return problemIf('BackupFailed', created?.message ?? pruneFailure);
+  return created?.message ?? pruneFailure;
 }
 
 /** A time in the future proves nothing about when a job ran, so it counts as infinitely old (M-I17). */

@@ -5,12 +5,15 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { QuorumLossDetector } from '../host/quorum-loss-detector.ts';
+import type { Machine } from '../machines/machine.ts';
+import type { DiskSpaceGuard } from './disk-space-guard.ts';
 
 export interface NodeProblemsOptions {
   readonly clock: Clock;
   readonly time: { readonly problems: readonly HealthProblem[] };
   readonly map: () => { readonly shards: readonly { readonly id: ShardId }[] } | undefined;
-  readonly replicas: { readonly byShard: ReadonlyMap<ShardId, unknown> };
+  readonly replicas: { readonly byShard: ReadonlyMap<ShardId, { readonly machine: Pick<Machine, 'status'> }> };
+  readonly diskSpace: Pick<DiskSpaceGuard, 'of'>;
   readonly quorumLoss: Pick<QuorumLossDetector, 'has'>;
 }
 
@@ -40,8 +43,27 @@ export class NodeProblems {
     return onePerState([
       ...[...this.#reports.values()].flatMap(({ problems }) => problems),
       ...this.#options.time.problems,
+      ...problemIf('WritesRejected', this.#whyWritesAreRejected()),
       ...problemIf('ShardWithoutLeader', lost && `shard ${lost.id} has no reachable leader`),
       ...problemIf('NodeUnknown', stalled && `the ${stalled[0]} thread has stopped reporting`),
     ]);
+  }
+
+  #whyWritesAreRejected(): string | undefined {
+    const causes = new Set<string>();
+    for (const { id } of this.#options.map()?.shards ?? []) {
+      const cause = this.#causeOfRejections(id);
+      if (cause === undefined) return undefined;
+      causes.add(cause);
+    }
+    return causes.size === 0 ? undefined : `every shard rejects writes, because ${[...causes].join(' or ')}`;
+  }
+
+  #causeOfRejections(shard: ShardId): string | undefined {
+    const { replicas, quorumLoss, diskSpace } = this.#options;
+    if (quorumLoss.has(shard)) return 'it has no reachable leader';
+    if (diskSpace.of(shard) === 'rows') return 'its disks are full (data.minFreeBytes)';
+    const isHotFull = replicas.byShard.get(shard)?.machine.status().isHotFull === true;
+    return isHotFull ? 'its uploads are too far behind (chunks.maxHotBytes)' : undefined;
   }
 }

@@ -43,6 +43,8 @@ export interface MachineStatus {
   readonly revision: number;
   readonly timeMs: number;
   readonly stateHash: string;
+  /** Whether the hot tier is so full that the shard rejects new data. */
+  readonly isHotFull?: boolean | undefined;
   /** The index that a checkpoint must reach, if this replica has received a request for one as the leader. */
   readonly wantedCheckpoint?: number | undefined;
   /** The generations in the hot tier, newest first. The first one is active. */

@@ -5,6 +5,7 @@ import { minimumLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { eventExtensionMs } from '../../core/cluster/event-age.ts';
 import type { ShardSize } from '../../core/cluster/shard-load.ts';
+import { isHotTierFull } from '../../core/lifecycle/when-to-seal.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { annotateCommands } from '../../core/statemachine/annotate-commands.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
@@ -168,7 +169,9 @@ export class ShardMachine implements Machine {
   status(): MachineStatus {
     const { revision, timeMs, stateHash, generations } = this.#state;
     const hot = generations.map(({ id, rows }) => ({ id, rows }));
-    return { revision, timeMs, stateHash, generations: hot, wantedCheckpoint: this.#wantedCheckpoint };
+    const { maxHotBytes } = this.#options;
+    const isHotFull = maxHotBytes !== undefined && isHotTierFull(generations, maxHotBytes);
+    return { revision, timeMs, stateHash, generations: hot, isHotFull, wantedCheckpoint: this.#wantedCheckpoint };
   }
 
   size(): ShardSize {

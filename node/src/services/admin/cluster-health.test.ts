@@ -3,7 +3,7 @@ import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test } from 'vitest';
 import { NodeProblems } from '../../engine/cluster/node-problems.ts';
 import type { RingNode } from '../../ports/ring-report.ts';
-import { clusterProblems } from './cluster-health.ts';
+import { healthStatus, clusterProblems } from './cluster-health.ts';
 
 const own = { nodeId: 'a', name: 'a', problems: [], map: { nodes: ['a', 'b'].map((id) => ({ id, name: id })) } };
 const held = { reason: 'ClicksHeld', message: 'full' } as const;
@@ -36,6 +36,7 @@ test('a thread that stops reporting makes its node unknown', async () => {
     clock,
     map: () => undefined,
     replicas: { byShard: new Map() },
+    diskSpace: { of: () => undefined },
     quorumLoss: { has: () => false },
   });
   problems.report('chunk', []);
@@ -45,13 +46,36 @@ test('a thread that stops reporting makes its node unknown', async () => {
   expect(problems.all).toEqual([]);
 });
 
+function replicaWith(isHotFull: boolean) {
+  return { machine: { status: () => ({ revision: 0, timeMs: 0, stateHash: '', generations: [], isHotFull }) } };
+}
+
+test.each([
+  { shards: [1], cause: 'no reachable leader' },
+  { shards: [2], cause: 'disks are full' },
+  { shards: [1, 2, 3], cause: 'too far behind' },
+  { shards: [2, 4], cause: undefined },
+])('a node is critical only if all of the shards $shards reject writes', ({ shards, cause }) => {
+  const { all } = new NodeProblems({
+    time: { problems: [] },
+    clock: new ManualClock(),
+    map: () => ({ shards: shards.map((id) => ({ id })) }),
+    replicas: { byShard: new Map(shards.map((id) => [id, replicaWith(id === 3)])) },
+    diskSpace: { of: (id) => (id === 2 ? 'rows' : 'streams') },
+    quorumLoss: { has: (id) => id === 1 },
+  });
+  expect(healthStatus(all)).toBe(cause === undefined ? 'healthy' : 'critical');
+  expect(all[0]?.message ?? '').toContain(cause ?? '');
+});
+
 test('a node stops reporting a leaderless meta group once it has no replica of it', () => {
-  const replicas = { byShard: new Map([[0, {}]]) };
+  const replicas = { byShard: new Map([[0, replicaWith(false)]]) };
   const problems = new NodeProblems({
     time: { problems: [] },
     clock: new ManualClock(),
     map: () => undefined,
     replicas,
+    diskSpace: { of: () => undefined },
     quorumLoss: { has: () => true },
   });
   expect(problems.all).toMatchObject([{ reason: 'ShardWithoutLeader' }]);

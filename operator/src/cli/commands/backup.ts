@@ -6,6 +6,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
 import { sizeText } from '@shortlink/common/size-text.ts';
 import { sleep } from '../../ports/abort.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';
@@ -32,7 +33,7 @@ const jobTexts = {
   verify: {
     summary: 'Read every row of a backup, as a restore would',
     name: 'name of the backup; defaults to the newest one',
-    details: 'With --wait, the command fails if an object is missing or corrupt, and names that object.',
+    details: 'The command fails if an object is missing or corrupt, and names that object.',
     done: 'is intact',
   },
   delete: {
@@ -56,7 +57,7 @@ function jobCommand(connect: Connect, kind: BackupJobKind): Command {
     details: [`${texts.details} The nodes run the job, and continue it if the command is interrupted.`],
     args: [{ name: 'name', help: texts.name, ...(kind === 'delete' ? {} : { optional: true }) }],
     flags: {
-      wait: { kind: 'bool', default: false, help: 'Wait until the job is complete.' },
+      ...waitFlags,
       ...flags,
       timeout: { ...kubeFlags.timeout, default: 3_600_000 },
     },
@@ -68,10 +69,10 @@ function jobCommand(connect: Connect, kind: BackupJobKind): Command {
         const queued = await call(async (node) =>
           node.clusterApi.queueBackupJob(node.address, kind, name ?? '', signal),
         );
-        return values.wait ? waitForJob(queued, { session, call, io }, signal) : queued;
+        return waits(values) ? waitForJob(queued, { session, call, io }, signal) : queued;
       }).finally(() => clearProgress(io));
       printResult(io, values.output, job, () =>
-        values.wait ? `backup ${job.backupName} ${texts.done}` : `the job for backup ${job.backupName} was queued`,
+        waits(values) ? `backup ${job.backupName} ${texts.done}` : `the job for backup ${job.backupName} was queued`,
       );
     },
   });

@@ -27,7 +27,7 @@ it('kubectl shortlink keep-history waits until the node has finished', async () 
 });
 
 describe('kubectl shortlink backup', () => {
-  it('with --wait, waits for the backup job and reports whether it succeeded or failed', async () => {
+  it('waits for the backup job and reports whether it succeeded or failed', async () => {
     const { scene, rig } = await running(withBackups);
     const job = { id: 7, kind: 'create', backupName: 'nightly', state: 'queued', bytes: 0, bytesDone: 0, message: '' };
     rig.recovery.queueBackupJob = async (_address, kind, name) => {
@@ -35,8 +35,8 @@ describe('kubectl shortlink backup', () => {
       scene.nodes.backupReport = { ...scene.nodes.backupReport, jobs: [{ ...job, ...end }] };
       return job;
     };
-    expect(await rig.run('backup create --wait')).toMatchObject({ exitCode: 0, out: 'backup nightly is complete' });
-    expect((await rig.run('backup verify nightly --wait')).err).toContain('nightly: a.chunk is corrupt');
+    expect(await rig.run('backup create')).toMatchObject({ exitCode: 0, out: 'backup nightly is complete' });
+    expect((await rig.run('backup verify nightly')).err).toContain('nightly: a.chunk is corrupt');
     expect((await rig.run('backup delete ../x')).err).toContain('is not a backup name');
   });
 
@@ -53,7 +53,10 @@ describe('kubectl shortlink backup', () => {
     expect((await rig.run('backup create a --timeout 900ms')).err).toContain(
       's3://backups/links; gave up at --timeout',
     );
-    expect(await rig.run('backup create a')).toMatchObject({ exitCode: 0, err: expect.stringContaining('retrying') });
+    expect(await rig.run('backup create a --no-wait')).toMatchObject({
+      exitCode: 0,
+      err: expect.stringContaining('retrying'),
+    });
   });
 
   it('if backups are not configured, asks the user to set spec.backup.url', async () => {

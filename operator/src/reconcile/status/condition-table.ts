@@ -172,11 +172,11 @@ export const conditionTable = {
       ),
       BackupOverdue: off(
         'A scheduled backup has not completed, or the newest backup is not in the backup store or has a future date.',
-        'Run `kubectl shortlink backup create --wait`, which shows the error.',
+        'Run `kubectl shortlink backup create`, which shows the error.',
       ),
       VerificationOverdue: off(
         'The newest backup cannot be read or failed its verification, or a scheduled verification has not completed.',
-        'Run `kubectl shortlink backup verify --wait`, which shows the error.',
+        'Run `kubectl shortlink backup verify`, which shows the error.',
       ),
       BackupUnlocked: off(
         'The bucket uses Object Lock, but the locks of the last backup’s objects could not be extended.',

@@ -37,7 +37,8 @@ export function withHealth(own: Verdict, observed: Observed): Verdict {
   if (own.reason === 'NoObjectStore' || own.reason === 'QuorumLost') return own;
   for (const problem of problemsOf(observed)) {
     const text = reasonIn(own.type, problem.reason);
-    if (text === undefined) continue;
+    // The operator's own diagnosis names the cause of rejected writes.
+    if (text === undefined || (problem.reason === 'WritesRejected' && own.status === 'True')) continue;
     const isCritical = healthStates[problem.reason].severity === 'critical';
     if (!isCritical && (own.status === 'False' || own.status === text.status)) return own;
     return { type: own.type, status: text.status, reason: text.reason, message: textOf(problem) };

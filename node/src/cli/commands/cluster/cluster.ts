@@ -18,6 +18,7 @@ const nodeArgument = { name: 'node', help: 'node ID or name' } as const;
 export const infoCommand = command({
   path: ['info'],
   summary: 'Show the nodes, shards and health of the cluster',
+  details: ['Exits with code 1 if the health is critical, for example because a node rejects all writes.'],
   args: [],
   flags: clientFlags,
   run: async ({ flags, io }) => {
@@ -25,6 +26,12 @@ export const infoCommand = command({
     printResult(io, flags.output, cluster.raw, () => infoText(cluster));
     const unreachable = unreachableNodes(cluster);
     if (unreachable !== undefined) io.err(`shortlink: warning: ${unreachable}`);
+    const critical = cluster.raw.health.problems.filter(({ severity }) => severity === 'critical');
+    if (critical.length > 0)
+      throw new CliError(
+        'failed',
+        `the cluster’s health is critical: ${critical.map(({ reason }) => reason).join(', ')}`,
+      );
   },
 });
 

@@ -6,19 +6,22 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { ChunkCluster } from '../../../engine/cold/testing/chunk-cluster.ts';
+import type { ChunkClusterOptions } from '../../../engine/cold/testing/chunk-cluster.ts';
 import { firstNameIn, putKey } from '../../../engine/recovery/backup/testing/keys.ts';
+import { runFor } from '../../../engine/recovery/history/testing/two-histories.ts';
 import { during } from '../../../engine/testing/large-messages.ts';
 import type { Backups } from '../../../ports/backups.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { asAdmin, startGrpc } from '../../../servers/grpc/testing/grpc-fixture.ts';
 import { adminToken, apiToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
 /** Serves the backup API of an in-memory cluster. The cluster's time advances while the API handles a call. */
-async function start() {
+async function start(more: Partial<ChunkClusterOptions> = {}) {
   const bucket = new MemoryBucket();
   const policy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: 30 * 86_400_000 };
   const window = { lengthMs: 86_400_000, graceMs: 1000, sweepEveryMs: 1000 };
-  const chunks = await ChunkCluster.start({ nodes: 1, backups: { bucket, policy }, work: { window } });
+  const chunks = await ChunkCluster.start({ nodes: 1, backups: { bucket, policy }, work: { window }, ...more });
   await putKey(chunks, 0, 'value');
   const node = defined(chunks.nodes[0], 'node').backups;
   // The cluster has its own clock, on which the API's deadlines have no meaning.
@@ -37,16 +40,22 @@ async function start() {
   const api = await startApi({ backups });
   onTestFinished(async () => api.server.close());
   const env = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
-  return { bucket, backups, api, backup: async (...args: readonly string[]) => runCli(['backup', ...args], env) };
+  return {
+    chunks,
+    bucket,
+    backups,
+    api,
+    backup: async (...args: readonly string[]) => runCli(['backup', ...args], env),
+  };
 }
 
 it('creates, lists, verifies and deletes backups', { tags: ['slow'] }, async () => {
   const { backup, bucket, api, backups } = await start();
-  expect(await backup('create', ' first ', '--wait')).toMatchObject({
+  expect(await backup('create', ' first ')).toMatchObject({
     exitCode: 0,
     out: expect.stringMatching(/^backup first is complete: \d+ bytes.*\n.*stays in it for 30d/),
   });
-  expect((await backup('create')).out).toMatch(/^backup \d{8}-\d{6}-2 is queued/);
+  expect((await backup('create', '--no-wait')).out).toMatch(/^backup \d{8}-\d{6}-2 is queued/);
   expect((await backup('verify', 'first', '--wait')).out).toMatch(/^backup first is intact/);
   expect((await backup('list')).out).toMatch(/^NAME .*\n\d{8}-\d{6}-2 .*\nfirst /i);
   expect(await backup('delete', 'first')).toMatchObject({ exitCode: 0, out: 'backup first was deleted' });
@@ -85,18 +94,47 @@ it('rejects invalid and unknown backup names, and tokens without the admin scope
   expect((await backup('list', '--token', apiToken)).err).toMatch(/admin/);
 });
 
-it('backup status warns of a health problem that affects backups, and fails if backups have stopped', async () => {
+it('backup status fails without a backup, and in a known health state that affects backups', async () => {
   const { backup, api } = await start();
+  expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining('no backup yet') });
+  expect(await backup('create')).toMatchObject({ exitCode: 0, out: expect.stringContaining('is complete') });
   api.shards.problems = [
-    { reason: 'BackupStoreUnsafe', message: 'unsafe' },
     { reason: 'ClicksHeld', message: 'full' },
+    { reason: 'NodeUnknown', message: 'silent' },
   ];
-  expect(await backup('status')).toMatchObject({
-    exitCode: 0,
-    err: 'warning: this cluster has no backup yet\nwarning: BackupStoreUnsafe: unsafe',
+  expect(await backup('status')).toMatchObject({ exitCode: 0, err: 'note: silent' });
+  for (const reason of ['BackupStoreUnsafe', 'Superseded'] as const) {
+    api.shards.problems = [{ reason, message: 'the cause' }];
+    expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining('the cause') });
+  }
+});
+
+it('backup status fails without backup.url', async () => {
+  const { backup } = await start({ backups: undefined });
+  expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining('makes no backups') });
+});
+
+it('backup create fails with its job, and so does backup status until the next backup', async () => {
+  const { backup, bucket } = await start();
+  await backup('create');
+  const put = vi.spyOn(bucket, 'put').mockImplementation(() => {
+    throw new ObjectStoreError('denied', 'no space');
   });
-  api.shards.problems = [{ reason: 'Superseded', message: 'replaced' }];
-  expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining('replaced') });
+  for (const name of ['create', 'status'])
+    expect(await backup(name)).toMatchObject({ exitCode: 1, err: expect.stringContaining('no space') });
+  put.mockRestore();
+  for (const name of ['create', 'status']) expect(await backup(name)).toMatchObject({ exitCode: 0 });
+});
+
+it('backup status fails if a second cluster in the object store makes the restore ambiguous', async () => {
+  const { backup, chunks } = await start();
+  await backup('create');
+  const other = await ChunkCluster.start({ nodes: 1, seed: 77, bucket: chunks.bucket });
+  other.cluster.nowMs = chunks.cluster.nowMs + 3_600_000;
+  await runFor(other);
+  chunks.cluster.nowMs += 11 * 60_000;
+  const err = expect.stringMatching(/needs --cluster .* multiple clusters/) as unknown;
+  expect(await backup('status')).toMatchObject({ exitCode: 1, err });
 });
 
 it('backup delete needs exactly one selection, and spares other clusters until it has a backup', async () => {

@@ -8,6 +8,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
 import { formatOption } from '@shortlink/common/option-values.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { clientOf } from '../../client/api-client.ts';
@@ -42,11 +43,11 @@ export const backupCreate = command({
       'pending, repeating the command with the same NAME resumes waiting for the job.',
   ],
   args: [{ name: 'name', optional: true, help: 'name of the backup; by default it is named after the time' }],
-  flags: { wait: { kind: 'bool', default: false, help: 'Wait until the backup is complete.' }, ...jobFlags },
+  flags: { ...waitFlags, ...jobFlags },
   run: async ({ flags, args, io }) => {
     const name = args.name === undefined ? undefined : nameOf(args.name);
     const queued = await clientOf(pollingApiOf(flags)).createBackup({ body: { name } });
-    if (!flags.wait) {
+    if (!waits(flags)) {
       const text = `backup ${queued.backup} is queued; follow it with: shortlink backup status`;
       return printResult(io, flags.output, { job: queued }, () => text);
     }
@@ -80,9 +81,9 @@ export const backupStatus = command({
   path: ['backup', 'status'],
   summary: 'Show the retention window, the last backup and verification, and pending jobs',
   details: [
-    'Exits with code 1 if the newest backup is missing, unreadable or damaged, failed its verification or could not be ' +
-      'locked, if a clone or a restore of the cluster competes with its backups, or if a scheduled backup or verification is overdue. It only warns if backup.url is not set, if no backup has been made yet, or if a restore would need --cluster.',
-    'It also warns of the health states that affect backups, and exits with code 1 if one of them is critical.',
+    'Exits with code 0 only if the newest backup is current, and a restore would need no further flags. It fails if ' +
+      'backup.url is not set, if there is no backup yet, if the last backup job failed, if another cluster makes the ' +
+      'restore ambiguous, and in every critical or warning health state that affects backups.',
   ],
   args: [],
   flags: clientFlags,
@@ -90,19 +91,25 @@ export const backupStatus = command({
     const client = clientOf(apiOf(flags));
     const [status, { health }] = await Promise.all([client.getBackupStatus(), client.getCluster()]);
     printResult(io, flags.output, status, () => statusText(status));
-    if (status.url === undefined) io.err(`warning: ${noBackupsText}`);
-    else if (status.last === undefined && status.problem === undefined)
-      io.err('warning: this cluster has no backup yet');
-    if (status.warning !== undefined) io.err(`warning: ${status.warning}`);
-    for (const { reason, severity, affects, meaning, message = meaning } of health?.problems ?? []) {
-      if (!affects.includes('backups') || reason === status.problem?.reason || message === status.problem?.message)
-        continue;
-      if (severity === 'critical') throw new CliError('failed', message);
-      io.err(`warning: ${reason}: ${message}`);
-    }
-    if (status.problem !== undefined) throw new CliError('failed', status.problem.message);
+    const problems = health.problems.filter(({ affects }) => affects.includes('backups'));
+    const ofHealth = (isKnown: boolean): readonly string[] =>
+      problems
+        .filter(({ severity }) => (severity !== 'unknown') === isKnown)
+        .map(({ meaning, message = meaning }) => message);
+    // The status has just inspected the backup, so a state that is only unknown is no evidence against it.
+    for (const message of ofHealth(false)) io.err(`note: ${message}`);
+    const failures = new Set([absenceOf(status), status.problem?.message, status.warning, ...ofHealth(true)]);
+    failures.delete(undefined);
+    if (failures.size > 0) throw new CliError('failed', [...failures].join('\n'));
   },
 });
+
+function absenceOf({ url, last, problem }: BackupStatus): string | undefined {
+  if (url === undefined) return noBackupsText;
+  return last === undefined && problem === undefined
+    ? 'this cluster has no backup yet; run "shortlink backup create"'
+    : undefined;
+}
 
 export const backupVerify = command({
   path: ['backup', 'verify'],

@@ -2,6 +2,7 @@
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { keepHistoryFlags, keepHistoryHelp, keepOutcomeText, untilKept } from '@shortlink/common/cli/keep-history.ts';
+import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -15,7 +16,7 @@ export const clusterKeepHistoryCommand = command({
   args: [],
   flags: {
     ...keepHistoryFlags,
-    wait: { kind: 'bool', default: false, help: 'Wait until the backup that the command queues is complete.' },
+    ...waitFlags,
     ...clientFlags,
     timeout: { ...clientFlags.timeout, default: dayMs, max: dayMs },
   },
@@ -27,7 +28,7 @@ export const clusterKeepHistoryCommand = command({
       return client.keepHistory({ body: { skipDamaged: flags['skip-damaged'] } });
     });
     printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
-    if (!flags.wait || outcome.state !== 'kept') return;
+    if (!waits(flags) || outcome.state !== 'kept') return;
     // The outcome has no name if the node finished between two requests, so the last backup job is awaited.
     const queued = (await client.getBackupStatus()).jobs.findLast(({ kind }) => kind === 'create');
     if (queued === undefined) return;

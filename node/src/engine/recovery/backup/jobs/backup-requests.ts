@@ -5,7 +5,7 @@ import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { reportedState, warningOf } from '../../../../core/backup/backup-evidence.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
-import { backupProblem } from '../../../../core/backup/backup-policy.ts';
+import { backupProblem, jobFailure } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
 import type { BackupJob, BackupState, BackupSummary } from '../../../../core/backup/backup-state.ts';
 import type { ClusterMap } from '../../../../core/cluster/cluster-map.ts';
@@ -32,6 +32,7 @@ import { abandonedBackups, requireSilence, requireStopped, summaryOfEntry } from
 import type { BackupInspector } from './backup-inspector.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { SharedState } from './shared-state.ts';
+import { SourceCheck } from './source-check.ts';
 import { readClusters, stoppedAmong } from './stopped-clusters.ts';
 
 /** The store may use this share of a request's time. The rest lets an error that names it reach the client. */
@@ -55,6 +56,7 @@ export class BackupRequests implements Backups {
   readonly #ports: Configured | undefined;
   readonly #inspector: BackupInspector | undefined;
   readonly #windowStart: WindowStart;
+  readonly #source: SourceCheck;
   /** The run of `keepHistory` that is in progress on this node. */
   #keeping: Promise<KeptHistory> | undefined;
 
@@ -63,6 +65,7 @@ export class BackupRequests implements Backups {
     this.#inspector = inspector;
     this.#ports = ports && { ...ports, state: new SharedState(ports.record, context.clock) };
     this.#windowStart = new WindowStart(context);
+    this.#source = new SourceCheck(context);
   }
 
   async status(options: CallOptions): Promise<BackupStatus> {
@@ -77,6 +80,9 @@ export class BackupRequests implements Backups {
         .then(async (stored) => this.#inspector?.awaitInspected(stored, waitMs())),
     ]);
     const state = inspected && reportedState(inspected);
+    // Before its first backup, a cluster may not have stored anything that a restore could choose.
+    const ofSource = state?.last && (await this.#source.warning(waitMs()));
+    const warnings = [warningOf(inspected?.inspection), ofSource, state && jobFailure(state)];
     return {
       ...policy,
       windowMs: this.#context.window.lengthMs,
@@ -86,7 +92,7 @@ export class BackupRequests implements Backups {
       lockedUntilMs: state?.lock?.untilMs,
       verification: state?.verification,
       problem: inspected && backupProblem(inspected, policy, this.#context.clock.nowMs()),
-      warning: warningOf(inspected?.inspection),
+      warning: warnings.find((one) => one !== undefined),
       jobs: state?.jobs ?? [],
     };
   }

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
+import { detectionMs } from '../../../../core/backup/backup-evidence.ts';
+import { ObjectStoreError } from '../../../../ports/object-store.ts';
+import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
+import { chooseCluster } from '../../restore/choose-source.ts';
+import { RebuildError } from '../../restore/rebuild-context.ts';
+
+/** The check lists the whole object store, and the operator and the console poll the status. */
+const reuseMs = { success: detectionMs, failure: 60_000 };
+
+/** Checks, for status requests, that a restore from the object store would choose the running cluster. */
+export class SourceCheck {
+  readonly #context: ChunkContext;
+  #warning: string | undefined = 'the clusters in the object store have not been listed yet; try again';
+  #dueAtMs = -Infinity;
+  #running: Promise<void> | undefined;
+
+  constructor(context: ChunkContext) {
+    this.#context = context;
+  }
+
+  /** Returns the result of the previous check if a new one takes longer than `waitMs`. */
+  async warning(waitMs: number): Promise<string | undefined> {
+    const { clock, timers, shards, onFatal } = this.#context;
+    if (clock.monotonicMs() < this.#dueAtMs) return this.#warning;
+    this.#running ??= this.#check(defined(shards.map(), 'the cluster map').clusterId).catch(onFatal);
+    const expiry = Promise.withResolvers<void>();
+    const cancel = timers.after(waitMs, expiry.resolve);
+    await Promise.race([this.#running, expiry.promise]);
+    cancel();
+    return this.#warning;
+  }
+
+  async #check(clusterId: ClusterId): Promise<void> {
+    const advice = `a restore from the object store needs --cluster ${clusterId}`;
+    try {
+      const chosen = await chooseCluster(this.#context, undefined, clusterId);
+      this.#warning =
+        chosen.clusterId === clusterId ? undefined : `${advice}, because it would choose cluster ${chosen.clusterId}`;
+    } catch (error) {
+      if (error instanceof RebuildError) this.#warning = `${advice}, because ${error.message.split(/[;\n]/, 1).join()}`;
+      else if (error instanceof ObjectStoreError) this.#warning = `cannot list the object store: ${error.message}`;
+      else throw error;
+    }
+    this.#dueAtMs = this.#context.clock.monotonicMs() + reuseMs[this.#warning === undefined ? 'success' : 'failure'];
+    this.#running = undefined;
+  }
+}
