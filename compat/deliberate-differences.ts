@@ -192,4 +192,11 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       'commands > kubectl shortlink > backup delete > --wait > default changed from false to true',
     ],
   },
+  {
+    step: '`backup delete --replaced` is removed',
+    interfaces: [
+      'commands > shortlink > backup delete > --replaced > was removed',
+      'http > operations > GET /api/v1/admin/backups:abandoned > request > query cluster > is now required',
+    ],
+  },
 ];

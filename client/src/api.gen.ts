@@ -1116,10 +1116,10 @@ export interface Methods {
   readonly getBackupStatus: (input?: Record<string, never>, options?: CallOptions) => Promise<BackupStatus>;
   /** List backups. */
   readonly listBackups: (input?: Record<string, never>, options?: CallOptions) => Promise<BackupList>;
-  /** List the backups of other clusters that can be deleted. Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact, and its object store shows that they have stopped. It also fails for at least 30 minutes after this cluster’s first backup. */
-  readonly listAbandonedBackups: (input?: {
-    /** Return the backups of this other cluster instead, even if it is in use. */
-    readonly cluster?: string | undefined;
+  /** List the backups of another cluster, for their deletion. Returns them oldest first, even if that cluster is in use. Fails unless this cluster’s newest backup is intact. */
+  readonly listAbandonedBackups: (input: {
+    /** The ID of the other cluster. */
+    readonly cluster: string;
   }, options?: CallOptions) => Promise<AbandonedBackups>;
   /** Create a backup. Copies the objects that the backup store lacks. The backup has every write acknowledged before this call. */
   readonly createBackup: (input: {
@@ -1136,8 +1136,10 @@ export interface Methods {
   readonly deleteBackup: (input: {
     /** The name of the backup, or `latest`. */
     readonly name: string;
+    /** To delete the newest backup of another cluster, name that cluster. */
+    readonly cluster?: string | undefined;
   }, options?: CallOptions) => Promise<BackupJob>;
-  /** Keep the running history and resume uploads. After volumes were rolled back, permanently deletes the other history’s checkpoints from the object store. If a restore superseded this cluster, supersedes the restored cluster instead. */
+  /** Keep the running history and resume uploads. After volumes were rolled back, saves the other history’s last state as another cluster for the retention window. If a restore superseded this cluster, supersedes the restored cluster instead. */
   readonly keepHistory: (input: {
     readonly body: Loose<KeepHistoryRequest>;
   }, options?: CallOptions) => Promise<KeptHistory>;
@@ -2617,6 +2619,8 @@ export interface KeptHistory {
   readonly state: "kept" | "unchanged" | "running";
   /** The ID of the cluster that had superseded this one. */
   readonly successor?: string;
+  /** The cluster ID under which the other history can be restored during the retention window. */
+  readonly savedCluster?: string;
   /** The objects of the other history that were deleted. */
   readonly deletedObjects?: number;
   /** The missing chunks that were uploaded from the nodes’ copies. */

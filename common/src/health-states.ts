@@ -29,7 +29,7 @@ export const healthStates = {
     severity: 'critical',
     affects: storeWork,
     alert: 'ShortLinkSuperseded',
-    meaning: 'Another cluster was restored from this cluster’s objects.',
+    meaning: 'Another cluster was restored from this cluster’s objects, so this one rejects writes.',
     todo: 'Decide [which cluster to keep](../operations/runbooks/ShortLinkSuperseded.md).',
   },
   HistoryDiverged: {
@@ -109,7 +109,8 @@ export const healthStates = {
     severity: 'warning',
     affects: storeWork,
     alert: 'ShortLinkObjectStoreFailing',
-    meaning: 'The object store is unreachable, rejects requests, or contains none of this cluster’s objects.',
+    meaning:
+      'The object store is unreachable, rejects requests, failed its safety check, or contains none of this cluster’s objects.',
     todo: 'See [object store outages](../operations/tiered-storage.md#object-store-outages).',
   },
   ChunkObjectDamaged: {
@@ -241,13 +242,6 @@ export const healthStates = {
     alert: 'ShortLinkWorkStopped',
     meaning: 'Deleted data has been due for removal from the object store for six hours.',
     todo: 'Check [merges](../operations/runbooks/ShortLinkMergesFallBehind.md) and [garbage collection](../operations/runbooks/ShortLinkGarbageStays.md).',
-  },
-  ObjectStoreUnsafe: {
-    severity: 'warning',
-    affects: ['uploads'],
-    alert: 'ShortLinkWorkStopped',
-    meaning: 'The object store failed a safety check at startup, and could lose data. Uploads continue.',
-    todo: 'Upgrade or replace the [store](../operations/object-store.md#requirements), and restart the nodes.',
   },
   NodeUnknown: {
     severity: 'unknown',

@@ -168,7 +168,7 @@ async function expectFormationRejected(store: TestStore, data: string): Promise<
 }
 
 /**
- * Starts the old cluster from the copy of its data directories. That cluster must serve requests, report that it was
+ * Starts the old cluster from the copy of its data directories. That cluster must redirect, reject writes, report that it was
  * superseded, and write no objects.
  */
 async function checkOldCluster(
@@ -185,11 +185,8 @@ async function checkOldCluster(
   const below = (): string[] => store.names().filter((name) => name.startsWith(`${clusterId}/`));
   const names = below();
   expect(names).toContain(`${clusterId}/superseded-by`);
-  await load(old.node(0), 'd', 600);
-  await eventually('enough rows for a chunk', async () => {
-    const [hot = 0] = await metric(old.node(0), 'shortlink_node_hot_bytes');
-    return hot > 60_000;
-  });
+  const create = async () => (await createLink(old.node(0), { url: 'https://example.com/' })).status;
+  await expect.poll(create, { timeout: 30_000, interval: 500 }).toBe(503);
   expect((await visit(old.node(1), 'a14')).status).toBe(302);
   expect(below()).toEqual(names);
 }

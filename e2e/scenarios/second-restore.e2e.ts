@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cpSync, utimesSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
-import { backupManifestName } from '../../node/src/core/backup/backup-names.ts';
 import { cli } from '../harness/command-line.ts';
 import { createLink, visitWithRetry } from '../harness/links-api.ts';
 import { directoryStore } from '../harness/object-stores.ts';
@@ -50,15 +48,15 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
     err: expect.stringMatching(/needs --cluster.*backup delete --cluster/),
   });
   await expect.poll(async () => (await api.getCluster()).health.status, { timeout: 60_000 }).toBe('healthy');
-  expect((await succeed(cluster, 'backup delete --replaced')).out).toContain('nothing to do');
 
   const undecided = await cli(cluster, ...`${restore} --dry-run`.split(' '));
   expect(undecided).toMatchObject({ exitCode: 1, err: expect.stringContaining('--backup real restores') });
-  const preview = await succeed(cluster, `${restore} --dry-run --cluster ${(await api.getCluster()).clusterId}`);
+  const emptyId = String((await api.getCluster()).clusterId);
+  const preview = await succeed(cluster, `${restore} --dry-run --cluster ${emptyId}`);
   expect(preview.out).toContain('It has 0 links');
   const flags = defined(/The newest has 1 link, .* pass (--backup real)$/m.exec(preview.err)?.[1], 'the warning');
   expect((await restoreAndStart(flags)).out).toContain('also supersedes');
-  expect(await cli(cluster, 'backup', 'delete', '--replaced')).toMatchObject({
+  expect(await cli(cluster, 'backup', 'delete', '--cluster', emptyId, '--yes')).toMatchObject({
     exitCode: 4,
     err: expect.stringContaining('no backup yet'),
   });
@@ -72,17 +70,14 @@ it('an administrator who installs first and restores twice needs no cluster ID, 
   await expect.poll(async () => (await cli(cluster, 'backup', 'status')).err, { timeout: 60_000 }).toBe('');
   expect((await succeed(cluster, `${restore} --backup latest --dry-run`)).out).toContain('backup third');
 
-  // The lost cluster had its own object store, so it could be a production cluster that is still running.
-  const { exitCode, err } = await cli(cluster, 'backup', 'delete', '--replaced');
+  // The lost cluster could be a production cluster that is only switched off.
+  const { exitCode, err } = await cli(cluster, 'backup', 'delete', 'real');
   expect(exitCode).toBe(4);
-  const advice = defined(/"shortlink (backup delete --cluster \S+)" first/.exec(err)?.[1], 'the advice');
-  expect((await succeed(cluster, advice)).out).toContain('deleted 1 backup');
-  // The others get half an hour to respond. In a directory, a backup's age is that of its manifest.
-  expect((await cli(cluster, 'backup', 'delete', '--replaced')).err).toContain('try again in');
-  const earlier = new Date(Date.now() - 31 * 60_000);
-  utimesSync(join(fileURLToPath(backups.url), backupManifestName('third')), earlier, earlier);
-  expect((await succeed(cluster, 'backup delete --replaced --dry-run')).out).toContain('3 backups would be deleted');
-  expect((await succeed(cluster, 'backup delete --replaced')).out).toContain('deleted 3 backups');
+  const advice = defined(/"shortlink (backup delete --cluster \S+)"/.exec(err)?.[1], 'the advice');
+  expect(await cli(cluster, ...advice.split(' '))).toMatchObject({ exitCode: 2 });
+  expect((await succeed(cluster, `${advice} --dry-run`)).out).toContain('1 backup would be deleted');
+  for (const { clusterId } of (await api.listBackups()).backups.slice(1).toReversed())
+    expect((await succeed(cluster, `backup delete --cluster ${clusterId} --yes`)).out).toContain('deleted 1 backup');
   expect((await api.listBackups()).backups.map(({ name }) => name)).toEqual(['third']);
   await succeed(cluster, 'backup verify');
   await restoreAndStart('');

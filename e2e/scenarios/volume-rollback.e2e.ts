@@ -161,11 +161,11 @@ it('a restore supersedes a running cluster only on request, which can be undone 
   expect(await cli({ nodes: [] }, ...volume)).toMatchObject(rejected);
   expect(await cli({ nodes: [] }, ...volume, '--take-over')).toMatchObject({ exitCode: 0 });
   await untilPaused(cluster, true);
-  codes.push(...(await createLinks(cluster, 3)));
 
   expect(await run(cluster, 'cluster', 'keep-history')).toContain('no longer replaces this one');
   expect(await run(cluster, 'cluster', 'keep-history')).toContain('nothing to do');
   await untilPaused(cluster, false);
+  codes.push(...(await createLinks(cluster, 3)));
   await run(cluster, 'backup', 'create', '--wait');
   await eventually(
     'the metric to be reset',

@@ -92,6 +92,10 @@ const keptHistory = z
       running: 'the work continues on this node; repeat the request to wait for it',
     }),
     successor: z.string().optional().describe('The ID of the cluster that had superseded this one.'),
+    savedCluster: z
+      .string()
+      .optional()
+      .describe('The cluster ID under which the other history can be restored during the retention window.'),
     deletedObjects: natural.optional().describe('The objects of the other history that were deleted.'),
     uploadedChunks: natural.optional().describe('The missing chunks that were uploaded from the nodes’ copies.'),
     lostChunks: natural.optional().describe('The missing chunks of which no node has a copy.'),
@@ -133,14 +137,11 @@ export const backupOperations = {
   listAbandonedBackups: operation({
     ...query,
     path: '/api/v1/admin/backups:abandoned',
-    summary: 'List the backups of other clusters that can be deleted',
+    summary: 'List the backups of another cluster, for their deletion',
     description:
-      'Returns the backups of the clusters that this one has replaced. Fails unless this cluster’s newest backup is intact, and its object store shows that they have stopped. It also fails for at least 30 minutes after this cluster’s first backup.',
+      'Returns them oldest first, even if that cluster is in use. Fails unless this cluster’s newest backup is intact.',
     parameters: {
-      cluster: z
-        .string()
-        .optional()
-        .describe('Return the backups of this other cluster instead, even if it is in use.'),
+      cluster: z.string().describe('The ID of the other cluster.'),
     },
     response: { status: 200, description: 'The backups.', schema: abandoned },
     errors: ['notFound', 'preconditionFailed'],
@@ -175,14 +176,17 @@ export const backupOperations = {
     path: '/api/v1/admin/backups/{name}',
     summary: 'Delete a backup',
     description: 'Also deletes the objects that no other backup needs. The cluster’s newest backup cannot be deleted.',
-    parameters,
+    parameters: {
+      ...parameters,
+      cluster: z.string().optional().describe('To delete the newest backup of another cluster, name that cluster.'),
+    },
   }),
   keepHistory: operation({
     ...queue,
     path: '/api/v1/admin/history:keep',
     summary: 'Keep the running history and resume uploads',
     description:
-      'After volumes were rolled back, permanently deletes the other history’s checkpoints from the object store. ' +
+      'After volumes were rolled back, saves the other history’s last state as another cluster for the retention window. ' +
       'If a restore superseded this cluster, supersedes the restored cluster instead.',
     body: z
       .strictObject({

@@ -5,6 +5,7 @@
 export interface KeepOutcome {
   readonly state: string;
   readonly successor?: string | undefined;
+  readonly savedCluster?: string | undefined;
   readonly deletedObjects?: number | undefined;
   readonly uploadedChunks?: number | undefined;
   readonly lostChunks?: number | undefined;
@@ -14,8 +15,8 @@ export interface KeepOutcome {
 export const keepHistoryHelp = {
   summary: 'Keep the running data and resume uploads, after a volume rollback or a mistaken restore',
   details: [
-    'If the object store contains another history of this cluster, permanently deletes that history’s checkpoints. ' +
-      'To save it, restore it as a copy first. If a restore superseded this cluster, supersedes the restored ' +
+    'If the object store contains another history of this cluster, moves its last state to a cluster ID of its own, ' +
+      'where it stays restorable for backup.windowMs. If a restore superseded this cluster, supersedes the restored ' +
       'cluster instead. If another copy has backups in the backup store, makes a backup that replaces them as the ' +
       'latest. Otherwise the command changes nothing. Repeat it if it is interrupted.',
   ],
@@ -43,7 +44,10 @@ export function keepOutcomeText(outcome: KeepOutcome): string {
   if (state === 'unchanged') return 'nothing to do: the object store already follows this cluster';
   const lines = ['the running history was kept, and uploads resume'];
   if (successor !== '') lines.push(`Cluster ${successor} no longer replaces this one. Shut it down if it is running.`);
-  if (deletedObjects > 0) lines.push(`Objects of the other history that were deleted: ${deletedObjects}`);
+  const { savedCluster = '' } = outcome;
+  if (savedCluster !== '')
+    lines.push(`During the retention window, you can restore the other history with --cluster ${savedCluster}.`);
+  else if (deletedObjects > 0) lines.push(`Objects of the other history that were deleted: ${deletedObjects}`);
   if (uploadedChunks > 0) lines.push(`Chunks that were uploaded again: ${uploadedChunks}`);
   if (lostChunks > 0) lines.push(`Chunks that are lost: ${lostChunks}. List them with: shortlink chunk scrub`);
   if (backup !== '') lines.push(`Backup ${backup} is queued.`);

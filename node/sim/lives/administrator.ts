@@ -13,7 +13,7 @@ import { dayMs, hourMs, minuteMs, sleep } from './time.ts';
 const commands: Readonly<Record<string, (node: NodeProcess, argument: string | undefined) => Promise<unknown>>> = {
   'shortlink clock correct': async ({ tools, call }) => newAdminService(tools).correctClock(call),
   'shortlink clock confirm': async ({ tools, call }) => newAdminService(tools).confirmClock(call),
-  'shortlink backup delete --cluster': deleteAbandoned,
+  'shortlink backup delete --cluster': async (node, cluster) => deleteAbandoned(node, defined(cluster, 'the cluster')),
   'shortlink backup delete(?! --)': async ({ chunks, call }, backup) =>
     chunks.backups.submit({ kind: 'delete', backup }, call),
   'shortlink chunk scrub --repair': async ({ chunks }) => chunks.maintenance.start({ kind: 'scrub', repair: true }),
@@ -25,11 +25,11 @@ const commands: Readonly<Record<string, (node: NodeProcess, argument: string | u
     chunks.backups.keepHistory({ skipDamaged: false }, call),
 };
 
-/** Deletes the backups of another cluster, or else of all replaced ones, one job after another as the CLI does. */
-export async function deleteAbandoned(node: NodeProcess, cluster: string | undefined): Promise<void> {
+/** Deletes the backups of another cluster, one job after another as the CLI does. */
+export async function deleteAbandoned(node: NodeProcess, cluster: string): Promise<void> {
   const { backups } = node.chunks;
   for (const { name } of await backups.listAbandoned(cluster, node.call)) {
-    await backups.submit({ kind: 'delete', backup: name }, node.call);
+    await backups.submit({ kind: 'delete', backup: name, cluster }, node.call);
     await new Promise<void>((resolve) => void node.tools.timers.after(deletionMs, resolve));
   }
 }

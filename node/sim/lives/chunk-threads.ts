@@ -98,7 +98,7 @@ export function startChunkThreads(ports: ChunkThreadPorts): ChunkThreads {
     chunkWorkSettings(config),
   );
   const { context, driver } = work;
-  void openGate(gate, storeHealth, context, { logger, onUnsafe: onFatal, isStopping: () => false }).catch(onFatal);
+  void openGate(gate, storeHealth, context, { logger, isStopping: () => false }).catch(onFatal);
   driver.start();
   const problems = (): readonly HealthProblem[] => [
     ...problemIf('Superseded', context.supersession.message),

@@ -3,10 +3,11 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { backupManifestName } from '../../src/core/backup/backup-names.ts';
 import type { BackupSummary } from '../../src/core/backup/backup-state.ts';
+import { asServiceError } from '../../src/services/shared/result-errors.ts';
 import { Installation } from './installation.ts';
 import type { Life } from './life.ts';
 import { restore, runRestore } from './restore-command.ts';
-import { dayMs, trueTimeMs } from './time.ts';
+import { dayMs, minuteMs, trueTimeMs } from './time.ts';
 
 export async function cloneVolumes(life: Life): Promise<void> {
   life.note('the volumes are cloned, and both copies run');
@@ -22,6 +23,28 @@ export async function rehearse(life: Life): Promise<void> {
   const rehearsal = newMachine(cluster);
   await restore(rehearsal, flags);
   await runBeside(life, rehearsal, flags.includes('--copy'));
+}
+
+/** The rehearsal cannot tell that production is only switched off, and its administrator cleans up. */
+export async function rehearseWhileOff(life: Life): Promise<void> {
+  const { cluster } = life;
+  const { clusterId } = await lastBackup(cluster);
+  const flags = ['--replace', ...cluster.clusterFlag(cluster.stores.objects)];
+  life.note('production is off for five weeks, while a restore on a clone runs with its backup.url');
+  const clone = await cluster.snapshot();
+  const newest = await lastBackup(cluster);
+  await cluster.crash();
+  await restore(clone, flags);
+  await clone.pass(36 * dayMs, 4 * dayMs);
+  const node = clone.anyNode();
+  await node.chunks.backups.submit({ kind: 'delete', backup: newest.name }, node.call).catch(asServiceError);
+  await clone.pass(minuteMs);
+  const left = (await node.chunks.backups.list(node.call)).backups.filter((one) => one.clusterId === clusterId);
+  if (left.length !== 1 || left[0]?.name !== newest.name)
+    throw new Error(`production keeps the backups ${left.map((one) => one.name).join()} instead of ${newest.name}`);
+  await clone.crash();
+  await cluster.start();
+  await life.checkRecovery();
 }
 
 export async function revertVolumes(life: Life): Promise<void> {

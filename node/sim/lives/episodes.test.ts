@@ -9,6 +9,7 @@ it.each([
   'revertObjects',
   'stopAndRestore',
   'rehearse',
+  'rehearseWhileOff',
   'damageDisk',
   'installBeforeRestoring',
   'restoreTwice',

@@ -2,7 +2,7 @@
 // Generates a life as a sequence of episodes. Each begins with a healthy cluster, and must end with one.
 import { defined } from '@shortlink/common/assert.ts';
 import { awaitHealth, followAdvice } from './administrator.ts';
-import { cloneVolumes, rehearse, revertVolumes } from './copies.ts';
+import { cloneVolumes, rehearse, rehearseWhileOff, revertVolumes } from './copies.ts';
 import { damageDisk, loseDatabase, restoreBackup, revertObjects, stopAndRestore } from './disasters.ts';
 import { faults, namesOf, outages, setWrongClock, someMachines } from './faults.ts';
 import type { ActiveFault, Fault } from './faults.ts';
@@ -33,6 +33,7 @@ const episodes: readonly Episode[] = [
   cloneVolumes,
   revertVolumes,
   rehearse,
+  rehearseWhileOff,
   installBeforeRestoring,
   restoreTwice,
   moveMachine,

@@ -70,14 +70,11 @@ async function cleanUp(life: Life): Promise<void> {
   const { cluster, random } = life;
   if (random.chance(0.3)) return;
   life.note('the administrator deletes the backups of the replaced clusters');
-  await deleteAbandoned(cluster.anyNode(), undefined).catch(async (error: unknown) => {
-    const named = [...String(error).matchAll(/backup delete --cluster ([\w-]+)/g)];
-    if (named.length === 0) throw error;
-    for (const [, id] of named) await deleteAbandoned(cluster.anyNode(), id);
-    await deleteAbandoned(cluster.anyNode(), undefined);
-  });
-  const { chunks, call, engine } = cluster.anyNode();
-  const left = (await chunks.backups.list(call)).backups.find((one) => one.clusterId !== engine.volume.clusterId);
+  const node = cluster.anyNode();
+  const { chunks, call, engine } = node;
+  const owners = new Set((await chunks.backups.list(call)).backups.map(({ clusterId }) => clusterId));
+  for (const id of owners) if (id !== engine.volume.clusterId) await deleteAbandoned(node, id);
+  const left = (await chunks.backups.list(node.call)).backups.find((one) => one.clusterId !== engine.volume.clusterId);
   if (left !== undefined) throw new Error(`backup ${left.name} of a replaced cluster remains`);
   if (!(await life.checkBackups())) throw new Error('the backups are no longer current');
 }

@@ -129,6 +129,15 @@ export const lifeMutants: readonly LifeMutant[] = [
     ],
   },
   {
+    name: 'a rehearsal deletes the last backup of production',
+    breaks: 'clusters recover',
+    episode: 'rehearseWhileOff',
+    likelySeed: 1,
+    source: [
+      { file: 'engine/recovery/backup/jobs/abandoned-backups.ts', from: '.flatMap(headsOf)', to: '.flatMap(() => [])' },
+    ],
+  },
+  {
     name: 'a second restore leaves two current clusters',
     breaks: 'current backups restore',
     episode: 'restoreTwice',

@@ -116,6 +116,7 @@ export class Engine implements EngineApi, PeerHandler {
       ...base,
       settings: config,
       onMap: (newer) => maps.learn(newer),
+      supersession: (): string | undefined => member.problems.supersession,
       onDiverged: (shard) => markDiverged(replicas.byShard.get(shard), kv),
     });
     const transfers = new SnapshotTransfers({ ...base, openMachine });
@@ -129,7 +130,7 @@ export class Engine implements EngineApi, PeerHandler {
     const router = new Router({ ...base, ring, quorumLoss, control, gatewayLeases: this.#gatewayLeases });
     const parts = { ...base, config, self, router, quorumLoss };
     const member = new ClusterMember({ ...parts, peerAddresses, ring, lifecycle, disk: host.disk });
-    const health = healthCheck({ ...parts, formation: member.formation });
+    this.health = healthCheck({ ...parts, formation: member.formation });
 
     this.#config = config;
     this.deps = deps;
@@ -141,13 +142,12 @@ export class Engine implements EngineApi, PeerHandler {
     this.ring = ring;
     this.member = member;
     this.relay = new Relay(base);
-    this.health = health;
     this.readNowMs = readNowMs;
     this.#clockGuard = clockGuard;
     this.#forwarder = forwarder;
     this.#failureHandlers = [new LostLeaders(base), quorumLoss, departure];
     this.#maps = maps;
-    this.#admin = new Admin({ ...base, maps, config, self, router, ring, member, health, departure });
+    this.#admin = new Admin({ ...base, maps, config, self, router, ring, member, health: this.health, departure });
     this.#resharder = new AutoResharder({ ...base, config, ring, driver: member.driver, admin: this.#admin });
     this.#barrier = new ReadBarrier({ ...base, quorumLoss });
     this.#input = new PeerInput({ ...base, router, transfers, ring, member, departure, relay: this.relay });

@@ -24,7 +24,7 @@ it.each([
   { failing: 'list', message: 'injected failure', marks: 0 },
   { failing: 'put', message: 'injected failure', marks: 0 },
   { failing: undefined, message: 'reached the volume step', marks: 1 },
-  { failing: 'pages', message: 'reached the volume step', marks: 1 },
+  { failing: 'pages', message: 'UNSAFE', marks: 0 },
 ] as const)(
   'a restore marks the old cluster as superseded only if the new store is usable (failing call: $failing)',
   async (test) => {
@@ -40,7 +40,6 @@ it.each([
     const loaded = loadConfig({ argv: [...self, '--objectStore.url=s3://new'], env: {}, file: undefined });
     if (!('config' in loaded)) throw new Error(JSON.stringify(loaded));
     const { config } = loaded;
-    const warnings: string[] = [];
     const rebuilt = rebuildClusterAt({
       from: { ...config.objectStore, url: 's3://old' },
       nodes: [{ config, dataDir: 'unused' }],
@@ -51,10 +50,9 @@ it.each([
       skipDamaged: false,
       policy: {},
       onProgress: () => {},
-      onWarning: (warning) => void warnings.push(warning),
+      onWarning: () => {},
     });
     await expect(rebuilt).rejects.toThrow(test.message);
     expect(old.objects('superseded-by')).toHaveLength(test.marks);
-    expect(warnings).toEqual(test.failing === 'pages' ? [expect.stringMatching(/^s3:..new .*UNSAFE.*a gap$/)] : []);
   },
 );

@@ -21,12 +21,7 @@ import type { RestoreSummary } from '../engine/recovery/restore/restore-summary.
 import { readIdentity } from '../engine/storage/directory.ts';
 import type { KvEngine } from '../ports/kv-engine.ts';
 import { ObjectStoreError } from '../ports/object-store.ts';
-import {
-  checkObjectStore,
-  enforcedVerdict,
-  unenforcedWarning,
-  verdictLine,
-} from '../services/object-store-check/check-object-store.ts';
+import { checkObjectStore, verdictLine } from '../services/object-store-check/check-object-store.ts';
 import { engineConfig } from '../threads/engine/engine-settings.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 
@@ -57,7 +52,7 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
   const context = await openContext(request, resources);
   const volumes: RocksKvEngine[] = [];
   try {
-    if (context.toUrl !== undefined) await checkTarget(context, context.toUrl, request);
+    if (context.toUrl !== undefined) await checkTarget(context, context.toUrl);
     return await rebuildCluster(context, {
       ...request,
       ...nodeOptions(request),
@@ -150,12 +145,10 @@ async function copyDurably(from: string, to: string): Promise<void> {
  * the old cluster's store, even if the URL is mistyped.
  * @throws RebuildError, ObjectStoreError
  */
-async function checkTarget({ to, random }: RebuildContext, url: string, { onWarning }: RebuildRequest): Promise<void> {
+async function checkTarget({ to, random }: RebuildContext, url: string): Promise<void> {
   const report = await checkObjectStore(to.objects, random, { scope: 'short', timeoutMs: checkTimeoutMs });
-  if (enforcedVerdict(report) !== 'safe')
+  if (report.verdict !== 'safe')
     throw new RebuildError(`objectStore.url ${url} cannot be used, and nothing was rebuilt; ${verdictLine(report)}`);
-  const warning = unenforcedWarning(url, report);
-  if (warning !== undefined) onWarning(warning);
 }
 
 async function closeVolume(volume: RocksKvEngine, dataDir: string): Promise<void> {

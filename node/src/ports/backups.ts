@@ -16,6 +16,8 @@ export interface BackupRequest {
   readonly backup: string | undefined;
   /** Lets `verify` compare the checksums of chunks instead of decoding their rows. */
   readonly checksums?: boolean | undefined;
+  /** Lets `delete` remove the newest backup of this other cluster. */
+  readonly cluster?: string | undefined;
 }
 
 export interface BackupStatus extends BackupPolicy {
@@ -30,7 +32,7 @@ export interface BackupStatus extends BackupPolicy {
   readonly lockedUntilMs: number | undefined;
   readonly verification: Verification | undefined;
   readonly problem: BackupProblem | undefined;
-  /** Set if the backups are current, but a restore of `latest` would have to name this cluster. */
+  /** Set if the backups are current, but the last job failed, or a restore would have to name this cluster. */
   readonly warning?: string | undefined;
   /** Pending and recent jobs, oldest first. */
   readonly jobs: readonly BackupJob[];
@@ -55,6 +57,8 @@ export type KeptHistory =
       readonly state: 'kept';
       /** The cluster that had superseded this one. */
       readonly successor: string | undefined;
+      /** The ID under which the other history was saved. */
+      readonly savedCluster?: string | undefined;
       readonly deletedObjects: number;
       readonly uploadedChunks: number;
       readonly lostChunks: number;
@@ -66,8 +70,8 @@ export type KeptHistory =
 export interface Backups {
   status(options: CallOptions): Promise<BackupStatus>;
   list(options: CallOptions): Promise<BackupList>;
-  /** Returns the backups of another cluster, or else of all replaced ones, in the order in which to delete them. */
-  listAbandoned(cluster: string | undefined, options: CallOptions): Promise<readonly BackupSummary[]>;
+  /** Returns the backups of another cluster, in the order in which to delete them. */
+  listAbandoned(cluster: string, options: CallOptions): Promise<readonly BackupSummary[]>;
   /** Queues a job. If a job for the same named backup is already pending, returns that job instead. */
   submit(request: BackupRequest, options: CallOptions): Promise<BackupJob>;
   /** Resumes the uploads of a cluster that was superseded, or whose object store contains another history. */

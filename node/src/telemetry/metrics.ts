@@ -182,7 +182,7 @@ export const nodeMetrics = {
   shortlink_node_superseded: {
     type: 'gauge',
     merge: 'max',
-    help: '1 once another cluster has been rebuilt from this cluster’s object store. This cluster keeps serving but stops uploading.',
+    help: '1 once another cluster has been rebuilt from this cluster’s object store. This cluster keeps redirecting, but rejects writes and stops uploading.',
   },
   shortlink_node_chunk_missing_total: {
     type: 'counter',

@@ -171,8 +171,8 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
   async keepHistory(address: string, skipDamaged: boolean, signal: AbortSignal): Promise<KeepOutcome> {
     return this.#call(address, signal, async (admin, options) => {
       const response = await admin.keepHistory(create(KeepHistoryRequestSchema, { skipDamaged }), options);
-      const { state, successor, deletedObjects, uploadedChunks, lostChunks, backup } = response;
-      return { state, successor, deletedObjects, uploadedChunks, lostChunks, backup };
+      const { state, successor, savedCluster, deletedObjects, uploadedChunks, lostChunks, backup } = response;
+      return { state, successor, savedCluster, deletedObjects, uploadedChunks, lostChunks, backup };
     });
   }
 

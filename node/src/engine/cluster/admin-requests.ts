@@ -104,8 +104,10 @@ export class Admin {
         return request.shouldAdopt === true ? this.#adoptMap() : this.#readMap();
       case 'changeCaches':
       case 'changeBans':
-      case 'changeDomains':
-        return this.#propose({ ...request.command, actor });
+      case 'changeDomains': {
+        const message = this.#deps.member.problems.supersession;
+        return message === undefined ? this.#propose({ ...request.command, actor }) : { type: 'unavailable', message };
+      }
       case 'setRegions':
       case 'setShardHome':
         return this.#changeRegions(request);

@@ -34,6 +34,11 @@ export class NodeProblems {
     this.#reports.set(thread, { problems, atMs: this.#options.clock.monotonicMs() });
   }
 
+  /** The reason for rejecting clients' writes if the chunk thread has found that the cluster was superseded. */
+  get supersession(): string | undefined {
+    return this.#reports.get('chunk')?.problems.find(({ reason }) => reason === 'Superseded')?.message;
+  }
+
   get all(): readonly HealthProblem[] {
     const { clock, map, replicas, quorumLoss } = this.#options;
     // The detector follows the meta group only while this node has a replica of it.

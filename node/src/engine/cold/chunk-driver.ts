@@ -8,6 +8,7 @@ import type { BackupInspector } from '../recovery/backup/jobs/backup-inspector.t
 import { BackupJobs } from '../recovery/backup/jobs/backup-jobs.ts';
 import type { BackupPorts } from '../recovery/backup/jobs/backup-ports.ts';
 import { HistoryWatch } from '../recovery/history/history-watch.ts';
+import { SavedHistorySweep } from '../recovery/history/saved-histories.ts';
 import type { ChunkContext } from './base/chunk-context.ts';
 import { RoleReader } from './base/node-role.ts';
 import { ShardWatch } from './base/shard-watch.ts';
@@ -67,6 +68,7 @@ export class ChunkDriver {
   readonly #slices: MergeDriver;
   readonly #garbage: CollectionSchedule;
   readonly #retired: RetiredObjects;
+  readonly #savedHistories: SavedHistorySweep;
   readonly #copies: CopyDriver;
   readonly #backupJobs: BackupJobs | undefined;
   #stopped = false;
@@ -92,6 +94,7 @@ export class ChunkDriver {
     this.unreadable = new UnreadableChunks(context);
     this.#garbage = new CollectionSchedule(context, this.collector, this.unreadable, orphansEveryMs);
     this.#retired = new RetiredObjects(context, collector.minAgeMs);
+    this.#savedHistories = new SavedHistorySweep(context);
     this.#copies = new CopyDriver(context, this.unreadable);
     this.#backupJobs = backupPorts && new BackupJobs(context, backupPorts, (name) => this.unreadable.suspect(name));
   }
@@ -121,6 +124,7 @@ export class ChunkDriver {
     this.#history.stop();
     this.#slices.stop();
     this.#retired.stop();
+    this.#savedHistories.stop();
   }
 
   async round(): Promise<void> {
@@ -143,6 +147,7 @@ export class ChunkDriver {
         const leads = new Set([...role.leads].filter((shard) => this.backups.isVerified(shard)));
         this.#garbage.round(serving, { ...role, leads });
         this.#retired.round(role, this.backups.publishedEpoch);
+        this.#savedHistories.round(role);
       }
     }
     for (const shard of await this.#copies.round(shards, role)) this.watch.expire(shard);

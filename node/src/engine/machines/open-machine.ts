@@ -37,6 +37,7 @@ export interface MachineOptions {
   readonly soon: (run: () => void) => void;
   /** Called when the meta group changes the cluster map. */
   readonly onMap: (map: ClusterMap) => void;
+  readonly supersession: () => string | undefined;
   /** Called when a local replica's state has diverged from its leader's. */
   readonly onDiverged: (shard: ShardId) => void;
 }
@@ -71,6 +72,7 @@ export function machineOpener(options: MachineOptions): OpenMachine {
       eventsKeepMs: settings.eventsKeepMs,
       stateHashIntervalEntries: settings.stateHashIntervalEntries,
       maxHotBytes: settings.maxHotBytes,
+      supersession: options.supersession,
       shortage: () => diskSpace.of(shard),
       onFull: (adds, { full }) => observer.count(fullEvents[adds][full]),
       onStateHashMismatch: (index) => {

@@ -66,10 +66,9 @@ export function backupHandlers(
     ),
     keepHistory: unary(context, method.keepHistory, async ({ skipDamaged }, deadlineMs) => {
       const kept = await backups.keepHistory({ skipDamaged }, { deadlineMs });
-      return create(
-        KeepHistoryResponseSchema,
-        kept.state === 'kept' ? { ...kept, successor: kept.successor ?? '', backup: kept.backup ?? '' } : kept,
-      );
+      if (kept.state !== 'kept') return create(KeepHistoryResponseSchema, kept);
+      const { successor = '', savedCluster = '', backup = '' } = kept;
+      return create(KeepHistoryResponseSchema, { ...kept, successor, savedCluster, backup });
     }),
   };
 }

@@ -139,19 +139,6 @@ async function runChecks(bench: Bench, { scope, onProgress, onResult }: CheckOpt
   return { verdict: overall(reports), promises: reports, leftBehind: await tryCleanUp(bench) };
 }
 
-/**
- * Returns the verdict that decides whether to write to the store. It leaves out the guarantees that nodes did not check
- * before release 0.7, so that an upgrade cannot stop a working cluster. Nodes report those as health problems.
- */
-export function enforcedVerdict({ promises: reports }: StoreReport): StoreReport['verdict'] {
-  return overall(reports.filter(({ id }) => !['upload-once', 'pages', 'names'].includes(id)));
-}
-
-/** Returns the warning, if any, for a store that is used because its `enforcedVerdict` is `safe`. */
-export function unenforcedWarning(url: string, report: StoreReport): string | undefined {
-  return report.verdict === 'safe' ? undefined : `${url} did not pass every check; ${verdictLine(report)}`;
-}
-
 /** Summarizes a report in one line. Unless the verdict is `safe`, it includes the details of the first problem. */
 export function verdictLine({ verdict, promises: reports }: StoreReport): string {
   const withVerdict = (wanted: GuaranteeReport['verdict']) =>

@@ -138,8 +138,7 @@ root.run(async () => {
   });
   const problems = reportProblems(engine, context, storeHealth);
   problems.watch(() => [...progress.all, ...driver.unreadable.problems, ...driver.backupProblems]);
-  const onUnsafe = (verdict: string): void => problems.watch(() => problemIf('ObjectStoreUnsafe', verdict));
-  void openGate(gate, storeHealth, context, { logger, onUnsafe, isStopping: () => parts.disposed }).catch(fatal);
+  void openGate(gate, storeHealth, context, { logger, isStopping: () => parts.disposed }).catch(fatal);
   parts.defer(await watchSalvageMarker(ports));
   driver.start();
   parts.defer(() => driver.stop());

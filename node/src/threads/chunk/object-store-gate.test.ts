@@ -13,16 +13,14 @@ import type { ObjectStoreGate } from './object-store-gate.ts';
 function start() {
   const bucket = new MemoryBucket();
   const store = new SimObjectStore({ bucket, clock: systemClock, timers: systemTimers, minPartBytes: 1000 });
-  const verdicts: string[] = [];
   const gate: ObjectStoreGate = {
     random: new SimRandom(1),
     logger: pino({ enabled: false }),
     sleep: () => expect.unreachable('the check was repeated'),
     onProblem: (why) => expect.unreachable(why),
-    onUnsafe: (verdict) => void verdicts.push(verdict),
     isStopped: () => false,
   };
-  return { store, gate, verdicts };
+  return { store, gate };
 }
 
 test('a node keeps running, but never writes to a store that accepts every create', async () => {
@@ -33,16 +31,14 @@ test('a node keeps running, but never writes to a store that accepts every creat
   expect(onProblem).toHaveBeenCalledWith(expect.stringContaining('restart the node. UNSAFE'));
 });
 
-test.each([
-  ['unsupported', [expect.stringMatching(/^UNSAFE.*paginated listings/)]],
-  ['unavailable', []],
-] as const)('a node uses a store that release 0.6 accepted, if pagination fails as %s', async (kind, expected) => {
-  const { store, gate, verdicts } = start();
+test('a node never writes to a store whose listings have no second page', async () => {
+  const { store, gate } = start();
   const list = store.list.bind(store);
   vi.spyOn(store, 'list').mockImplementation(async (query, options) => {
-    if (query.cursor !== undefined) throw new ObjectStoreError(kind, 'no second page');
+    if (query.cursor !== undefined) throw new ObjectStoreError('unsupported', 'no second page');
     return list(query, options);
   });
-  expect(await objectStoreIsSafe(store, gate)).toBe(true);
-  expect(verdicts).toEqual(expected);
+  const onProblem = vi.fn<ObjectStoreGate['onProblem']>();
+  expect(await objectStoreIsSafe(store, { ...gate, onProblem })).toBe(false);
+  expect(onProblem).toHaveBeenCalledWith(expect.stringMatching(/UNSAFE.*paginated listings/));
 });

@@ -8,7 +8,7 @@ import type { ObjectStoreHealth } from '../../engine/cold/object-store/object-st
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import type { Random } from '../../ports/random.ts';
-import { enforcedVerdict, RepeatedCheck, verdictLine } from '../../services/object-store-check/check-object-store.ts';
+import { RepeatedCheck, verdictLine } from '../../services/object-store-check/check-object-store.ts';
 
 export interface ObjectStoreGate {
   readonly random: Random;
@@ -16,8 +16,6 @@ export interface ObjectStoreGate {
   readonly sleep: (durationMs: number) => Promise<void>;
   /** Called with the reason after each unsuccessful check. */
   readonly onProblem: (why: string) => void;
-  /** Called with the verdict if the node writes to a store that violates a guarantee. */
-  readonly onUnsafe: (verdict: string) => void;
   readonly isStopped: () => boolean;
 }
 
@@ -40,10 +38,10 @@ export async function openGate(
   gate: { isSafe: boolean; isOpen: boolean },
   storeHealth: ObjectStoreHealth,
   context: ChunkContext,
-  { isStopping, ...reports }: Pick<ObjectStoreGate, 'logger' | 'onUnsafe'> & { readonly isStopping: () => boolean },
+  { logger, isStopping }: { readonly logger: Logger; readonly isStopping: () => boolean },
 ): Promise<void> {
   const checks: ObjectStoreGate = {
-    ...reports,
+    logger,
     random: context.random,
     sleep: async (durationMs) => new Promise((resolve) => void context.timers.after(durationMs, resolve)),
     onProblem: (why) => storeHealth.closed(why),
@@ -57,12 +55,12 @@ export async function openGate(
 }
 
 /**
- * Repeats the object store check, with the scope `short`, until its enforced guarantees hold. Returns false if the
+ * Repeats the object store check, with the scope `short`, until its guarantees hold. Returns false if the
  * node stops first, or if the store could lose data. That verdict is final, because a faulty store can pass by chance.
  */
 export async function objectStoreIsSafe(
   store: ObjectStore,
-  { random, logger, sleep, onProblem, onUnsafe, isStopped }: ObjectStoreGate,
+  { random, logger, sleep, onProblem, isStopped }: ObjectStoreGate,
 ): Promise<boolean> {
   const check = new RepeatedCheck(random, { scope: 'short', timeoutMs: callTimeoutMs });
   let backoffMs = pauseMs;
@@ -78,11 +76,7 @@ export async function objectStoreIsSafe(
     } else if (report.verdict === 'safe') {
       logger.info({}, 'object store check passed');
       return true;
-    } else if (enforcedVerdict(report) === 'safe') {
-      if (report.verdict === 'unsafe') onUnsafe(verdictLine(report));
-      logger.warn({ reason: verdictLine(report) }, 'the object store did not pass every check; uploads continue');
-      return true;
-    } else if (enforcedVerdict(report) === 'unsafe') {
+    } else if (report.verdict === 'unsafe') {
       const reason = `${unsafeAdvice}. ${verdictLine(report)}`;
       onProblem(reason);
       logger.error({ reason }, 'the object store is unsafe; uploads are paused');

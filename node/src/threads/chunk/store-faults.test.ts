@@ -82,7 +82,6 @@ describe.each(rows)('at startup, if $operation $mode', (row) => {
         fault.isActive = problems.length < 3;
       },
       onProblem: (why) => void problems.push(why),
-      onUnsafe: (verdict) => expect.unreachable(verdict),
       isStopped: () => problems.length > 3,
     });
     expect(isSafe).toBe(true);

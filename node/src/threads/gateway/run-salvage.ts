@@ -15,12 +15,7 @@ import { salvageNode } from '../../engine/recovery/salvage/salvage-node.ts';
 import type { SalvageContext } from '../../engine/recovery/salvage/salvage-node.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
-import {
-  checkObjectStore,
-  enforcedVerdict,
-  unenforcedWarning,
-  verdictLine,
-} from '../../services/object-store-check/check-object-store.ts';
+import { checkObjectStore, verdictLine } from '../../services/object-store-check/check-object-store.ts';
 import { openRetryingStore } from '../shared/open-retrying-store.ts';
 
 const checkTimeoutMs = 15_000;
@@ -39,16 +34,14 @@ export async function runNodeSalvage(
   try {
     const store = await openRetryingStore(settings);
     objects = store;
-    let storeWarning = '';
     const checkDestination = async (): Promise<void> => {
       const report = await checkObjectStore(store, random, { scope: 'short', timeoutMs: checkTimeoutMs });
-      if (enforcedVerdict(report) !== 'safe') throw unusable(verdictLine(report));
-      storeWarning = unenforcedWarning(url, report) ?? '';
+      if (report.verdict !== 'safe') throw unusable(verdictLine(report));
     };
     const tools = { objects, codec: zlibChunkCodec, random, checkDestination, yieldThread: async () => nextTurn() };
     const result = await salvageNode({ ...node, ...tools }, request);
     const isLocal = config.objectStore.url === '' && request.bucket === undefined;
-    return { ...result, url, isLocal, storeWarning, options: clusterWideOptions(config) };
+    return { ...result, url, isLocal, options: clusterWideOptions(config) };
   } catch (error) {
     throw error instanceof ObjectStoreError ? unusable(error.message) : error;
   } finally {

@@ -51,10 +51,10 @@ test('a store that forbids deletions is unknown, but still gets backups', async 
   expect(check.problems).toMatchObject([{ reason: 'BackupsUnknown' }]);
 });
 
-test('a store that changes the case of names is unsafe, but still gets backups as in release 0.6', async () => {
+test('a store that changes the case of names is unsafe, and gets no backup', async () => {
   const { store, check } = start();
   const put = store.put.bind(store);
   vi.spyOn(store, 'put').mockImplementation(async (name, ...rest) => put(name.replace('A-Z', 'a-z'), ...rest));
-  await check.require();
+  await expect(check.require()).rejects.toThrow('UNSAFE');
   expect(check.problems).toMatchObject([{ reason: 'BackupStoreUnsafe' }]);
 });

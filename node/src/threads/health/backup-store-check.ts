@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the object store's safety check on the backup store. Only the violation of an enforced guarantee prevents backups.
+// Runs the object store's safety check on the backup store. Only the violation of a guarantee prevents backups.
 // The check is inconclusive if, for example, the credentials may not delete objects, and such backups are still usable.
 import { problemIf } from '@shortlink/common/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/health-states.ts';
@@ -9,7 +9,7 @@ import type { Clock } from '../../ports/clock.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import type { Random } from '../../ports/random.ts';
-import { enforcedVerdict, RepeatedCheck, verdictLine } from '../../services/object-store-check/check-object-store.ts';
+import { RepeatedCheck, verdictLine } from '../../services/object-store-check/check-object-store.ts';
 
 interface CheckTools {
   readonly openStore: () => Promise<ObjectStore>;
@@ -26,7 +26,6 @@ export class BackupStoreCheck implements StoreCheck {
   readonly #tools: CheckTools;
   readonly #repeated: RepeatedCheck;
   #unsafe: string | undefined;
-  #isRejected = false;
   #unknown: string | undefined = 'the backup store has not been checked yet';
   #running: Promise<void> | undefined;
   #retryMs = retryMinMs;
@@ -50,7 +49,7 @@ export class BackupStoreCheck implements StoreCheck {
 
   async require(): Promise<void> {
     await this.#checkUnlessPassed();
-    if (this.#isRejected && this.#unsafe !== undefined) throw new BackupError(this.#unsafe);
+    if (this.#unsafe !== undefined) throw new BackupError(this.#unsafe);
   }
 
   async #checkUnlessPassed(): Promise<void> {
@@ -68,8 +67,6 @@ export class BackupStoreCheck implements StoreCheck {
       const text = `the check of the backup store (backup.url) returned ${verdictLine(report)}`;
       this.#unknown = report.verdict === 'unknown' ? text : undefined;
       if (report.verdict !== 'unknown') this.#unsafe = report.verdict === 'unsafe' ? text : undefined;
-      const enforced = enforcedVerdict(report);
-      if (enforced !== 'unknown') this.#isRejected = enforced === 'unsafe';
       this.#retryMs = Math.min(2 * this.#retryMs, retryMaxMs);
     } catch (error) {
       if (error instanceof ObjectStoreError) this.#unknown = `cannot check the backup store: ${error.message}`;

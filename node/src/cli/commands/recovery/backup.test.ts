@@ -139,18 +139,22 @@ it('backup status fails if a second cluster in the object store makes the restor
 
 it('backup delete needs exactly one selection, and spares other clusters until it has a backup', async () => {
   const { backup } = await start();
-  for (const args of [[], ['a', '--replaced'], ['--replaced', '--cluster=a'], ['a', '--dry-run'], ['--cluster= ']])
+  for (const args of [[], ['a', '--cluster=a'], ['--replaced'], ['a', '--dry-run'], ['--cluster= ']])
     expect(await backup('delete', ...args), args.join(' ')).toMatchObject({ exitCode: 2 });
-  expect((await backup('delete', '--replaced', '--dry-run')).err).toContain('this cluster has no backup yet');
+  expect((await backup('delete', '--cluster=a', '--dry-run')).err).toContain('this cluster has no backup yet');
 });
 
-it('in a terminal, deleting the backups of other clusters needs a confirmation', async () => {
+it('deleting the backups of another cluster needs a confirmation, or --yes outside a terminal', async () => {
   const { api, backups } = await start();
   const sizes = { shards: 1, objects: 1, bytes: 1, copiedBytes: 1 };
   vi.spyOn(backups, 'listAbandoned').mockResolvedValue([{ name: 'old', clusterId: 'a', startedAtMs: 1, ...sizes }]);
   const submit = vi.spyOn(backups, 'submit');
   const env = { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken };
-  const declined = await runCli(['backup', 'delete', '--replaced'], env, async () => 'n');
+  const declined = await runCli(['backup', 'delete', '--cluster=a'], env, async () => 'n');
   expect(declined).toMatchObject({ exitCode: 1, err: expect.stringMatching(/old .*rehearsal.*cancelled/s) });
+  const script = await runCli(['backup', 'delete', '--cluster=a'], env);
+  expect(script).toMatchObject({ exitCode: 2, err: expect.stringContaining('--yes') });
   expect(submit).not.toHaveBeenCalled();
+  expect(await runCli(['backup', 'delete', '--cluster=a', '--yes'], env)).toMatchObject({ exitCode: 0 });
+  expect(submit.mock.calls).toMatchObject([[{ kind: 'delete', backup: 'old', cluster: 'a' }, {}]]);
 });

@@ -80,7 +80,7 @@ export const clusterRebuildCommand = command({
       'deletions and revocations, and make the codes of links created later available again.',
     'Unless you pass --copy, shut down the old cluster first. If it is still running, the restore fails, unless you pass --take-over. ' +
       'A marker that this command writes under its prefix then stops that cluster from ' +
-      'uploading and deleting objects, but not from serving requests. Nothing else under that prefix changes. If the command ' +
+      'accepting writes and changing its objects, but not from redirecting. Nothing else under that prefix changes. If the command ' +
       'is interrupted, run it again to resume.',
   ],
   args: [],

@@ -98,7 +98,7 @@ export class Supersession {
       if (by === undefined) return;
       this.#message =
         `cluster ${clusterId} was superseded by cluster ${by}, which was restored in its place; this cluster ` +
-        'still serves requests but no longer uploads: keep the running data with "shortlink cluster keep-history", ' +
+        'still redirects, but rejects writes and no longer uploads: keep the running data with "shortlink cluster keep-history", ' +
         'or shut it down, which discards the writes that the restored cluster lacks';
       this.#onChange();
     }

@@ -4,7 +4,7 @@ import type { ClusterId } from '@shortlink/common/ids.ts';
 import { BackgroundWork } from '../../cold/base/background-work.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import type { NodeRole } from '../../cold/base/node-role.ts';
-import { announceLiveness, livenessIntervalMaxMs, respondToProbe } from './liveness.ts';
+import { announceLiveness, livenessIntervalMaxMs, respondToProbe } from '../restore/liveness.ts';
 
 /**
  * Polls the object store, so that even an idle node notices when its cluster must pause or may resume, and responds to

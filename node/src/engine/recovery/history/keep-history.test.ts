@@ -3,16 +3,19 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { problemIf } from '@shortlink/common/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { noFaults } from '../../../../sim/object-store/object-faults.ts';
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
+import { createLink, deleteLink, kvDelete, kvPut } from '../../../core/statemachine/testing/commands.ts';
 import type { AdminRequest } from '../../../ports/admin.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { getDocument, putDocument } from '../../cold/object-store/documents.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
-import { namesIn, putKey } from '../backup/testing/keys.ts';
+import { keysOf, namesIn, putKey, restoreInto } from '../backup/testing/keys.ts';
+import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
 import {
   keep,
   noDeadline,
@@ -172,6 +175,59 @@ it('a snapshot from before the first history token can be kept', async () => {
   expect(await restoredValues(original.bucket)).toEqual(['kept']);
 });
 
+it('the other history stays restorable for the retention window, and is then deleted (M-I22)', async () => {
+  const window = { lengthMs: 2 * 3_600_000, graceMs: 0, sweepEveryMs: 1000 };
+  const collector = { minAgeMs: 1000, orphanMinAgeMs: 2000 };
+  const { start, bucket } = await fork({ nodes: 1, sealAfterBytes: 1000, collector, work: { window } }, 1500);
+  const chunks = await start();
+  await putKey(chunks, 2, 'kept');
+  await runFor(chunks);
+  const kept = await keep(chunks);
+  const cluster = defined(kept.state === 'kept' ? kept.savedCluster : undefined, 'the saved history');
+  chunks.cluster.nowMs += window.lengthMs - 60_000;
+  await runFor(chunks);
+  expect(await restoredValues(bucket, { cluster })).toEqual(['shared', 'other']);
+  expect(await restoredValues(bucket)).toEqual(['shared', 'kept']);
+  expect(chunks.objects(`${cluster}/chunks/`)).not.toEqual([]);
+  chunks.cluster.nowMs += 3_600_000;
+  await chunks.until('the deletion', () => chunks.objects(`${cluster}/`).length === 0);
+  expect(await restoredValues(bucket)).toEqual(['shared', 'kept']);
+});
+
+it('an interrupted command does not replace the saved history with what remains of it (M-I22)', async () => {
+  const window = { lengthMs: 3_600_000, graceMs: 0, sweepEveryMs: 1000 };
+  const { start, bucket } = await fork({ nodes: 1, work: { window } });
+  const chunks = await start();
+  await runFor(chunks);
+  vi.spyOn(nodeOf(chunks).context.history, 'overtake').mockRejectedValueOnce(new ObjectStoreError('denied', 'no'));
+  await expect(keep(chunks)).rejects.toThrow('can be repeated');
+  const kept = await keep(chunks);
+  const cluster = defined(kept.state === 'kept' ? kept.savedCluster : undefined, 'the saved history');
+  expect(await restoredValues(bucket, { cluster })).toEqual(['shared', 'other']);
+  // A real restore needs no --again, and supersedes the history that was kept by mistake.
+  const { report } = await rebuildInMemory(rebuildContext(bucket, chunks.cluster.nowMs), 1, { cluster });
+  expect(report.superseded).toEqual([nodeOf(chunks).engine.volume.clusterId]);
+});
+
+it('a superseded cluster rejects writes, but serves reads and can be kept', async () => {
+  const chunks = await ChunkCluster.start(withBackupStore({ nodes: 1 }));
+  const { engine, context } = nodeOf(chunks);
+  await putKey(chunks, 0, 'before');
+  await runFor(chunks);
+  await restoreInto(chunks.bucket, chunks.cluster.nowMs, { takeOver: true });
+  await runFor(chunks);
+  engine.member.problems.report('chunk', problemIf('Superseded', context.supersession.message));
+  for (const command of [kvPut('a', 'b'), kvDelete('a'), createLink('a'), deleteLink('a')])
+    await expect(chunks.atRest(context.shards.write(1, [command], noDeadline))).rejects.toThrow('was superseded');
+  const command = { type: 'putDomain', domain: { name: 'a.example', aliases: [] } } as const;
+  const response = await chunks.atRest(context.shards.admin({ type: 'changeDomains', command }, noDeadline));
+  expect(response).toMatchObject({ type: 'unavailable', message: expect.stringContaining('was superseded') });
+  expect((await keysOf(chunks))[0]).toBe('before');
+  expect(await keep(chunks)).toMatchObject({ state: 'kept', backup: expect.any(String) });
+  engine.member.problems.report('chunk', problemIf('Superseded', context.supersession.message));
+  await putKey(chunks, 1, 'after');
+});
+
 it('of two running copies, only one uploads, until the other is kept', async () => {
   const { original, other, bucket } = await fork({ nodes: 1 });
   await runFor(original);
@@ -195,7 +251,8 @@ describe('keeping the running history', () => {
     await runFor(other);
     await putKey(original, 2, 'kept');
     await keep(original);
-    expect(namesIn(bucket).filter((name) => /\/0000000[23]\//.test(name))).toEqual([]);
+    const own = namesIn(bucket, `${nodeOf(original).engine.volume.clusterId}/`);
+    expect(own.filter((name) => /\/0000000[23]\//.test(name))).toEqual([]);
     expect(await restoredValues(bucket)).toEqual(['shared', 'kept']);
     expect(await restoredValues(bucket, { atMs })).toEqual(['shared']);
   });

@@ -21,6 +21,7 @@ import { lastSuccessor } from '../../cold/object-store/supersession.ts';
 import { checkObjectBytes } from '../../cold/object-store/verify-object.ts';
 import { damageIn, readDocumentOrError } from '../backup/damage.ts';
 import { discardOtherHistory } from './discard-history.ts';
+import { saveOtherHistory } from './saved-histories.ts';
 
 const timeoutMs = 20_000;
 
@@ -44,10 +45,12 @@ export async function keepHistory(context: ChunkContext, acceptsLoss: boolean): 
     const marker = { ...header, kind: 'superseded', clusterId: successor, by: clusterId, atMs: clock.nowMs() } as const;
     await putDocument(context, supersededName(successor), { ...marker, target: '' });
   }
+  let savedCluster: ClusterId | undefined;
   let deletedObjects = 0;
   if (shared !== undefined) {
     // The marker also pauses a clone that is still writing the other history.
     await history.mark(clusterId, timeline, { reason: 'an administrator is keeping one history', shared });
+    savedCluster = await saveOtherHistory(context, clusterId, timeline);
     deletedObjects = await discardOtherHistory(context, map, { timeline, shared });
     await history.overtake(clusterId);
   }
@@ -60,6 +63,7 @@ export async function keepHistory(context: ChunkContext, acceptsLoss: boolean): 
   return {
     state: 'kept',
     successor,
+    savedCluster,
     deletedObjects,
     uploadedChunks: uploads.uploadedChunks + uploadedChunks,
     lostChunks,

@@ -18,6 +18,8 @@ import { irreparableDamage } from './intact-copies.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 
+type ReadContext = Pick<RebuildContext, 'from' | 'yieldThread'>;
+
 /** A shard's data in the object store. */
 export interface StoredShard {
   readonly info: ShardInfo;
@@ -40,7 +42,11 @@ export interface StoredCluster {
  * Reads a cluster's newest undamaged backup from the object store, or the newest one written by `atMs`.
  * @throws RebuildError if there is no cluster map, or ObjectStoreError.
  */
-export async function readBackup(context: RebuildContext, clusterId: ClusterId, atMs?: number): Promise<StoredCluster> {
+export async function readBackup(
+  context: ReadContext & Pick<RebuildContext, 'onProgress'>,
+  clusterId: ClusterId,
+  atMs?: number,
+): Promise<StoredCluster> {
   const reader = new BackupReader(context, clusterId, atMs);
   const manifest = await reader.newest('cluster', clusterManifestPrefix(clusterId));
   if (manifest === undefined) {
@@ -104,11 +110,11 @@ class BackupReader {
   readonly problems: string[] = [];
   readonly lostManifests = new Set<string>();
   readonly #damagedParts = new Set<string>();
-  readonly #context: RebuildContext;
+  readonly #context: ReadContext;
   readonly #clusterId: ClusterId;
   readonly #atMs: number | undefined;
 
-  constructor(context: RebuildContext, clusterId: ClusterId, atMs?: number) {
+  constructor(context: ReadContext, clusterId: ClusterId, atMs?: number) {
     this.#atMs = atMs;
     this.#context = context;
     this.#clusterId = clusterId;

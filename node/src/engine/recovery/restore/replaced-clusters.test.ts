@@ -12,7 +12,7 @@ import {
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { lastSuccessor } from '../../cold/object-store/supersession.ts';
-import { announceLiveness } from '../history/liveness.ts';
+import { announceLiveness } from './liveness.ts';
 import { readMap } from './read-backup.ts';
 import type { RebuildOptions } from './rebuild-cluster.ts';
 import type { RebuildContext } from './rebuild-context.ts';

@@ -38,7 +38,8 @@ export function backupHandlers(backups: Backups): Handlers<typeof backupOperatio
     createBackup: async ({ body }, { options }) => submit('create', body.name, options),
     verifyBackup: async ({ name, checksums }, { options: { deadlineMs } }) =>
       jobJson(await backups.submit({ kind: 'verify', backup: name, checksums }, { deadlineMs })),
-    deleteBackup: async ({ name }, { options }) => submit('delete', name, options),
+    deleteBackup: async ({ name, cluster }, { options: { deadlineMs } }) =>
+      jobJson(await backups.submit({ kind: 'delete', backup: name, cluster }, { deadlineMs })),
     keepHistory: async ({ body }, { options: { deadlineMs } }) =>
       backups.keepHistory({ skipDamaged: body.skipDamaged ?? false }, { deadlineMs }),
   };

@@ -3,7 +3,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { reportedState, warningOf } from '../../../../core/backup/backup-evidence.ts';
-import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';
 import { backupProblem, jobFailure } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs, pendingJobsMax, withJob } from '../../../../core/backup/backup-state.ts';
@@ -23,30 +22,19 @@ import type { CallOptions } from '../../../../ports/shards.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
 import type { BackupStore } from '../../../cold/object-store/documents.ts';
 import { isPauseError } from '../../../cold/object-store/history-guard.ts';
-import { StoreClock } from '../../../cold/object-store/store-clock.ts';
 import { keepHistory } from '../../history/keep-history.ts';
 import { listBackups, readCatalog } from '../catalog.ts';
-import type { Catalog } from '../catalog.ts';
 import { WindowStart } from '../window-start.ts';
-import { abandonedBackups, requireSilence, requireStopped, summaryOfEntry } from './abandoned-backups.ts';
+import { abandonedBackups, newestOfEach, summaryOfEntry } from './abandoned-backups.ts';
 import type { BackupInspector } from './backup-inspector.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { SharedState } from './shared-state.ts';
 import { SourceCheck } from './source-check.ts';
-import { readClusters, stoppedAmong } from './stopped-clusters.ts';
 
 /** The store may use this share of a request's time. The rest lets an error that names it reach the client. */
 const storeShare = 0.8;
 const queueTimeoutMs = 10_000;
 const objectsUnchanged = { successor: undefined, deletedObjects: 0, uploadedChunks: 0, lostChunks: 0 };
-
-interface StoreNames {
-  readonly name: string;
-  /** The title of the error if the store is unavailable. */
-  readonly title: string;
-}
-
-const objectStoreNames: StoreNames = { name: 'the object store', title: 'Object store unavailable' };
 
 type Configured = BackupPorts & { readonly state: SharedState };
 
@@ -101,16 +89,15 @@ export class BackupRequests implements Backups {
     return this.#inStore(listBackups, options);
   }
 
-  async listAbandoned(cluster: string | undefined, options: CallOptions): Promise<readonly BackupSummary[]> {
+  async listAbandoned(cluster: string, options: CallOptions): Promise<readonly BackupSummary[]> {
     const { state: shared } = this.#configured();
     const { clusterId } = this.#map();
     const stored = await shared.read(clusterId, { ...options, consistency: 'linearizable' });
-    const { backups, selected } = await this.#inStore(async (target) => {
+    const selected = await this.#inStore(async (target) => {
       const catalog = await readCatalog(target);
       const inspected = (await this.#inspector?.inspectNow(stored)) ?? stored;
-      return { ...catalog, selected: abandonedBackups(catalog.backups, inspected, cluster) };
+      return abandonedBackups(catalog.backups, inspected, cluster);
     }, options);
-    if (cluster === undefined && selected.length > 0) await this.#requireStopped(selected, backups, options);
     return selected.map(summaryOfEntry);
   }
 
@@ -134,6 +121,7 @@ export class BackupRequests implements Backups {
     const pending = pendingIn(before);
     if (pending !== undefined) return pending;
     if (backup !== undefined) await this.#checkExistence(kind, backup, options);
+    if (backup !== undefined && kind === 'delete') await this.#spareNewestOfOthers(backup, request.cluster, options);
     const enqueue = (state: BackupState): BackupState => {
       if (pendingIn(state) !== undefined) return state;
       if (pendingJobs(state).length < pendingJobsMax)
@@ -167,22 +155,15 @@ export class BackupRequests implements Backups {
     return { ...objectsUnchanged, ...kept, state: 'kept', backup };
   }
 
-  async #requireStopped(
-    replaced: readonly BackupEntry[],
-    all: Catalog['backups'],
-    options: CallOptions,
-  ): Promise<void> {
-    const { clusterId } = this.#map();
-    const { clock, mayWrite } = this.#context;
-    const others = await this.#inStore(async (target) => readClusters(target, replaced), options);
-    const findStopped = async () => stoppedAmong(this.#context, clusterId, others);
-    requireStopped(replaced, await this.#withinDeadline(objectStoreNames, findStopped, options));
-    const storeMs = await this.#inStore(
-      async ({ objects }) => new StoreClock(objects, clock, async () => mayWrite()).nowMs(clusterId, all),
-      options,
+  async #spareNewestOfOthers(backup: string, named: string | undefined, options: CallOptions): Promise<void> {
+    const { backups } = await this.#inStore(async (target) => readCatalog(target), options);
+    const owner = newestOfEach(backups).find(({ name }) => name === backup)?.clusterId;
+    if (owner === undefined || owner === named || owner === this.#map().clusterId) return;
+    throw new ServiceError(
+      'preconditionFailed',
+      `${backup} is the newest backup of cluster ${owner}; if that cluster's data is no longer needed anywhere, run ` +
+        `"shortlink backup delete --cluster ${owner}"`,
     );
-    const ownTimes = all.filter((one) => one.clusterId === clusterId).map(({ modifiedMs }) => modifiedMs);
-    requireSilence(replaced, Math.max(0, storeMs - Math.min(...ownTimes)));
   }
 
   async #haveBackupsDiverged(): Promise<boolean> {
@@ -202,28 +183,22 @@ export class BackupRequests implements Backups {
     if (kind !== 'create' && head === undefined) throw new ServiceError('notFound', `backup ${backup} does not exist`);
   }
 
+  /** Converts a failure of the backup store, or the lack of a response, to an error that names the store. */
   async #inStore<T>(use: (store: BackupStore) => Promise<T>, options: CallOptions): Promise<T> {
     const { openStore, url } = this.#configured();
-    const { codec } = this.#context;
-    const names = { name: `the backup store ${url}`, title: 'Backup store unavailable' };
-    return this.#withinDeadline(names, async () => use({ objects: await openStore(), codec }), options);
-  }
-
-  /** Converts a failure of a store, or the lack of a response, to an error that names the store. */
-  async #withinDeadline<T>({ name, title }: StoreNames, use: () => Promise<T>, options: CallOptions): Promise<T> {
-    const { clock, timers } = this.#context;
+    const { clock, timers, codec } = this.#context;
     const waitMs = Math.ceil(remainingMs(clock, options) * storeShare);
     let cancel = (): void => {};
     const expiry = new Promise<never>((_resolve, reject) => {
       cancel = timers.after(waitMs, () => reject(new ObjectStoreError('timeout', `no response within ${waitMs} ms`)));
     });
     try {
-      return await Promise.race([use(), expiry]);
+      return await Promise.race([openStore().then(async (objects) => use({ objects, codec })), expiry]);
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
-      const message = `cannot use ${name}: ${error.message}`;
+      const message = `cannot use the backup store ${url}: ${error.message}`;
       throw error.retryable
-        ? new ServiceError('unavailable', message, { title, cause: error })
+        ? new ServiceError('unavailable', message, { title: 'Backup store unavailable', cause: error })
         : new ServiceError('preconditionFailed', message, { cause: error });
     } finally {
       cancel();

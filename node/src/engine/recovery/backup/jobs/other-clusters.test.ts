@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
+import { objectsOf } from '../../../../core/backup/backup-contents.ts';
 import { detectionMs } from '../../../../core/backup/backup-evidence.ts';
 import { backupManifestName, backupOfName, supersededName } from '../../../../core/backup/backup-names.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { documentVersion } from '../../../../core/backup/manifests.ts';
-import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import { putDocument } from '../../../cold/object-store/documents.ts';
 import { during } from '../../../testing/large-messages.ts';
 import { latestBackupName } from '../../restore/latest-backup.ts';
 import { rebuildContext } from '../../restore/testing/rebuild-in-memory.ts';
 import { readBackupManifest } from '../catalog.ts';
 import { startBackupCluster } from '../testing/backup-cluster.ts';
-import { namesIn } from '../testing/keys.ts';
-
-const waitMs = 30 * 60_000;
+import { namesIn, putKey } from '../testing/keys.ts';
 
 function storeOf(bucket: MemoryBucket) {
   return rebuildContext(bucket, 0).to;
@@ -33,27 +31,35 @@ async function start(seed: number, policy: Partial<BackupPolicy> = {}) {
 }
 
 it.each([
-  ['had its object store here', 'current', ['early', 'late']],
-  ['runs elsewhere, and was only restored here by mistake', 'none', []],
-  ['has moved elsewhere, and left outdated objects here', 'outdated', []],
-])('replaces the backups of a superseded cluster only if it has stopped: one that %s', async (_, objects, replaced) => {
-  const [own, other] = [await start(1), await start(2)];
-  await other.run('create', 'early');
-  if (objects === 'outdated') copyObjects(other.chunks.bucket, own.chunks.bucket);
-  await other.run('create', 'late');
-  if (objects === 'current') copyObjects(other.chunks.bucket, own.chunks.bucket);
-  copyObjects(other.bucket, own.bucket);
-  const marker = { kind: 'superseded', version: documentVersion, by: own.clusterId, atMs: 0 } as const;
-  const { clusterId } = other;
-  await putDocument(storeOf(own.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
+  ['had its object store here', 'current', ['own', 'late']],
+  ['runs elsewhere, and was only restored here by mistake', 'none', ['own', 'late', 'early']],
+  ['has moved elsewhere, and left outdated objects here', 'outdated', ['own', 'late', 'early']],
+])(
+  'replaces and expires the backups of a superseded cluster only if it has stopped: one that %s',
+  async (_, objects, kept) => {
+    const [own, other] = [await start(1, { keepMs: 60_000 }), await start(2)];
+    await putKey(other.chunks, 0, 'early');
+    await other.run('create', 'early');
+    if (objects === 'outdated') copyObjects(other.chunks.bucket, own.chunks.bucket);
+    await putKey(other.chunks, 0, 'late');
+    await other.run('create', 'late');
+    if (objects === 'current') copyObjects(other.chunks.bucket, own.chunks.bucket);
+    copyObjects(other.bucket, own.bucket);
+    const marker = { kind: 'superseded', version: documentVersion, by: own.clusterId, atMs: 0 } as const;
+    const { clusterId } = other;
+    await putDocument(storeOf(own.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
 
-  await own.run('create', 'own');
-  own.chunks.cluster.nowMs += waitMs;
-  const abandoned = await during(own.chunks, own.node.backups.listAbandoned(undefined, { deadlineMs: Infinity }));
-  expect(abandoned.map(({ name }) => name)).toEqual(replaced);
-  const latest = await latestBackupName(storeOf(own.bucket), undefined).catch(String);
-  expect(latest).toMatch(replaced.length > 0 ? /^own$/ : /2 clusters have backups here/);
-});
+    await own.run('create', 'own');
+    expect(await own.names()).toEqual(kept);
+    const manifests = await Promise.all(
+      kept.slice(1).map(async (name) => readBackupManifest(storeOf(own.bucket), name)),
+    );
+    const needed = manifests.flatMap((one) => (one instanceof Error ? [] : objectsOf(one.shards)));
+    expect(new Set(namesIn(own.bucket, `${clusterId}/`))).toEqual(new Set(needed.map(({ object }) => object.name)));
+    const latest = await latestBackupName(storeOf(own.bucket), undefined).catch(String);
+    expect(latest).toMatch(objects === 'current' ? /^own$/ : /2 clusters have backups here/);
+  },
+);
 
 /** The rehearsal is a restore without `--copy`, which has made its first backup in production's backup store. */
 async function rehearse(policy: Partial<BackupPolicy> = {}) {
@@ -72,48 +78,30 @@ async function rehearse(policy: Partial<BackupPolicy> = {}) {
   copyObjects(production.bucket, rehearsal.bucket);
   const marker = { kind: 'superseded', version: documentVersion, by: rehearsal.clusterId, atMs: 0 } as const;
   await putDocument(storeOf(rehearsal.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
-  const select = async (cluster?: string) =>
-    during(rehearsal.chunks, rehearsal.node.backups.listAbandoned(cluster, { deadlineMs: Infinity }));
-  return { production, rehearsal, select };
+  return { production, rehearsal };
 }
 
-it('a rehearsal without --copy selects production’s backups only by the cluster’s ID (M-I20)', async () => {
-  const { production, select } = await rehearse();
-  const { clusterId } = production;
-  await expect(select()).rejects.toThrow(new RegExp(`may still be running.*backup delete --cluster ${clusterId}`));
-  expect(await select(clusterId)).toMatchObject([{ name: 'production' }]);
+it('a rehearsal without --copy deletes production’s newest backup only by the cluster’s ID (M-I20)', async () => {
+  const { production, rehearsal } = await rehearse();
+  const { clusterId: cluster } = production;
+  const remove = async (request: { readonly cluster?: string }) =>
+    during(
+      rehearsal.chunks,
+      rehearsal.node.backups.submit({ kind: 'delete', backup: 'production', ...request }, { deadlineMs: Infinity }),
+    );
+  for (const request of [{}, { cluster: 'another' }])
+    await expect(remove(request)).rejects.toThrow(`backup delete --cluster ${cluster}`);
+  await remove({ cluster });
+  await rehearsal.chunks.until('the deletion', () => namesIn(rehearsal.bucket, 'backups/').length === 1);
 });
 
-it.each([
-  ['has stopped', [{ name: 'production' }]],
-  ['is running', []],
-])('on a copy of its object store, waits for production’s next backup, if it %s (M-I20)', async (state, selected) => {
-  const { production, rehearsal, select } = await rehearse();
-  copyObjects(production.chunks.bucket, rehearsal.chunks.bucket);
-  await expect(select()).rejects.toThrow(/may still be running.*try again in 30 minutes.*backup delete --cluster/);
-  expect(await select(production.clusterId)).toMatchObject([{ name: 'production' }]);
-  if (state === 'is running') {
-    copyObjects(rehearsal.bucket, production.bucket);
-    await production.run('create', 'next');
-    copyObjects(production.bucket, rehearsal.bucket, rehearsal.chunks.cluster.nowMs);
-  }
-  rehearsal.chunks.cluster.nowMs += waitMs;
-  expect(await select()).toMatchObject(selected);
-});
-
-it('production responds to a rehearsal’s backup with its own, well within that wait (M-I20)', async () => {
+it('production responds to a rehearsal’s backup with its own (M-I20)', async () => {
   const { production, rehearsal } = await rehearse({ intervalMs: 86_400_000 });
   copyObjects(rehearsal.bucket, production.bucket);
   expect((await production.names())[0]).toBe('rehearsal');
   production.chunks.cluster.nowMs += detectionMs;
   for (let round = 0; round < 100; round++) await production.chunks.round();
   expect((await production.names()).indexOf('rehearsal')).toBe(1);
-});
-
-it('names the object store if it fails while the backups are selected', async () => {
-  const { rehearsal, select } = await rehearse();
-  vi.spyOn(rehearsal.node.context.objects, 'get').mockRejectedValue(new ObjectStoreError('unavailable', 'it is down'));
-  await expect(select()).rejects.toThrow('cannot use the object store: it is down');
 });
 
 it('beside a --copy, reports a damaged manifest that stops a restore of its own latest backup', async () => {

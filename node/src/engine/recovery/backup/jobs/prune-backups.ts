@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Deletes backups, and then the objects that no remaining backup references. A cluster expires only the backups of its
-// own history, so a restored or cloned cluster that shares the backup store cannot delete those of the original.
+// Deletes backups, and then the objects that no remaining backup references. A cluster expires the backups of its own
+// history, and all but the newest of each cluster that it has replaced (M-I20).
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { objectsOf } from '../../../../core/backup/backup-contents.ts';
 import { isDoubtful } from '../../../../core/backup/backup-evidence.ts';
@@ -11,13 +11,15 @@ import type { BackupPosition } from '../../../../core/backup/backup-order.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs } from '../../../../core/backup/backup-state.ts';
 import type { BackupState } from '../../../../core/backup/backup-state.ts';
+import type { BackupManifest } from '../../../../core/backup/manifests.ts';
 import { isFuture, isRetentionHeld } from '../../../../core/cluster/retention-hold.ts';
 import { clusterPrefix } from '../../../../core/lifecycle/chunk-names.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import { listObjects } from '../../../cold/object-store/documents.ts';
 import { StoreClock } from '../../../cold/object-store/store-clock.ts';
-import { backupsIn, readBackupManifest } from '../catalog.ts';
+import { backupsIn, readBackupManifest, readCatalog } from '../catalog.ts';
 import { rejectionOrThrow } from '../damage.ts';
+import { expiringOfReplaced } from './abandoned-backups.ts';
 import { BackupError } from './backup-ports.ts';
 import type { JobRun } from './backup-ports.ts';
 import { inspectBackup } from './inspect-backup.ts';
@@ -45,9 +47,11 @@ export async function deleteBackup(run: JobRun): Promise<void> {
   await run.save((state) =>
     state.verification?.backup === job.backup ? { ...state, verification: undefined } : state,
   );
-  if (manifest instanceof Error || manifest.clusterId === clusterId) return;
-  // The cluster that created this backup may be running and copying objects for its next backup, so delete only this
-  // backup's objects.
+  if (!(manifest instanceof Error) && manifest.clusterId !== clusterId) await deleteObjectsOf(run, manifest);
+}
+
+/** The other cluster may be running and copying objects for its next backup, so only this backup's objects are deleted. */
+async function deleteObjectsOf(run: JobRun, manifest: BackupManifest): Promise<void> {
   await deleteUnneeded(
     run,
     manifest.clusterId,
@@ -69,12 +73,16 @@ export async function pruneBackups(run: JobRun, { keepMs }: BackupPolicy): Promi
   // Deleting the backup of an overtaken verification would make it report missing objects.
   const isAwaited = (name: string): boolean =>
     pendingJobs(saved).some(({ id, kind, backup }) => id < run.job.id && kind === 'verify' && backup === name);
-  const due = older.filter(({ name, modifiedMs }) => confirmedMs - modifiedMs >= keepMs && !isAwaited(name));
+  const replaced = expiringOfReplaced(clusterId, (await readCatalog(target)).backups);
+  const candidates = [...withPlausibleTimes(replaced, nowMs), ...older];
+  const due = candidates.filter(({ name, modifiedMs }) => confirmedMs - modifiedMs >= keepMs && !isAwaited(name));
   const expired = due.length > 0 && (await mayExpire(run, saved)) ? due : [];
-  await deleteAll(
-    run,
-    expired.map(({ name }) => backupManifestName(name)),
-  );
+  for (const { name } of expired) {
+    const isOwn = older.some((one) => one.name === name);
+    const manifest = isOwn ? undefined : await readBackupManifest(target, name).catch(rejectionOrThrow);
+    await deleteAll(run, [backupManifestName(name)]);
+    if (manifest !== undefined && !(manifest instanceof Error)) await deleteObjectsOf(run, manifest);
+  }
   // A delete request can reach the store late, after a timeout or from a paused former leader, so the request must
   // never target an object that a later backup may use. An object is safe to delete if it predates the newest backup
   // and is not referenced by that backup, because the cluster will never use such an object again.
@@ -88,7 +96,7 @@ export async function pruneBackups(run: JobRun, { keepMs }: BackupPolicy): Promi
     if (predatesNewest(modifiedMs) && !mayBeUnpublished(modifiedMs) && isRowsObjectOf(clusterId, name))
       stored.push(name);
   const unreadable = await deleteUnneeded(run, clusterId, stored);
-  const left = older.filter((one) => !expired.includes(one)).map(({ modifiedMs }) => modifiedMs);
+  const left = candidates.filter((one) => !expired.includes(one)).map(({ modifiedMs }) => modifiedMs);
   const oldestAtMs = left.length === 0 ? undefined : left.reduce((a, b) => Math.min(a, b));
   await run.save(({ verification, ...state }) => {
     const isObsolete = verification?.damagedCount !== 0 && expired.some(({ name }) => name === verification?.backup);

@@ -5,11 +5,11 @@ import { expect, it } from 'vitest';
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { putKey } from '../backup/testing/keys.ts';
-import type { RebuildContext } from '../restore/rebuild-context.ts';
-import { backedUpCluster } from '../restore/testing/backed-up-cluster.ts';
-import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
+import { keep, pausesOf, restoredValues, runFor } from '../history/testing/two-histories.ts';
 import { announceLiveness } from './liveness.ts';
-import { keep, pausesOf, restoredValues, runFor } from './testing/two-histories.ts';
+import type { RebuildContext } from './rebuild-context.ts';
+import { backedUpCluster } from './testing/backed-up-cluster.ts';
+import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
 
 /** Returns the context of a restore during whose waits the cluster runs. */
 function beside(chunks: ChunkCluster): RebuildContext {
