@@ -22,13 +22,24 @@ services:
           (umask 077 && head -c 32 /dev/urandom | sha256sum | cut -d ' ' -f 1 > /data/admin-token)
         fi
         exec shortlink node
-    env_file: [defaults.env]
     environment:
       SHORTLINK_NODE_NAME: one
       SHORTLINK_DATA_DIR: /data/node
       SHORTLINK_CLUSTER_INITIAL_NODES: one=127.0.0.1:8083
       # An empty node does not start beside earlier backups. Exiting lets `docker compose up` report that at once.
       SHORTLINK_CLUSTER_EXIT_IF_BLOCKED: 'true'
+      # Set the BACKUP_ variables in .env. In an env_file, podman-compose would not take them from there.
+      SHORTLINK_OBJECT_STORE_URL: file:///data/objects
+      SHORTLINK_BACKUP_URL: ${BACKUP_URL:-file:///backups}
+      SHORTLINK_BACKUP_ENDPOINT: ${BACKUP_ENDPOINT:-}
+      SHORTLINK_BACKUP_REGION: ${BACKUP_REGION:-}
+      SHORTLINK_BACKUP_ALLOW_OTHER_CLUSTERS: ${BACKUP_ALLOW_OTHER_CLUSTERS:-false}
+      AWS_ACCESS_KEY_ID: ${BACKUP_ACCESS_KEY_ID:-}
+      AWS_SECRET_ACCESS_KEY: ${BACKUP_SECRET_ACCESS_KEY:-}
+      GOOGLE_CREDENTIALS: ${BACKUP_GOOGLE_CREDENTIALS:-}
+      AZURE_STORAGE_KEY: ${BACKUP_AZURE_STORAGE_KEY:-}
+      # Half of the backup interval, so that every daily backup is verified.
+      SHORTLINK_BACKUP_VERIFY_INTERVAL_MS: 12h
       SHORTLINK_PEER_ADDRESS: 127.0.0.1:8083
       SHORTLINK_API_ADDRESS: 0.0.0.0:8081
       SHORTLINK_LIVE_ADDRESS: 0.0.0.0:8084
@@ -75,13 +86,13 @@ services:
 
   # Docker creates the directory for root, but the node runs as NODE_USER. A failure must not prevent a restart.
   backup-directory:
-    image: ${CADDY_IMAGE:-caddy:2.11}
+    image: ${CADDY_IMAGE:-docker.io/library/caddy:2.11}
     entrypoint: [sh, -c, 'chown -Rh ${NODE_USER:-1000:1000} /backups || true']
     volumes: [*backups]
     network_mode: none
 
   caddy:
-    image: ${CADDY_IMAGE:-caddy:2.11}
+    image: ${CADDY_IMAGE:-docker.io/library/caddy:2.11}
     environment:
       LINKS_HOST: ${LINKS_HOST:-localhost}
       CONSOLE_HOST: ${CONSOLE_HOST:-console.localhost}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the real podman-compose with a script in place of `podman`, which records its arguments and starts nothing.
+import { execFile } from 'node:child_process';
+import { copyFileSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { defined } from '@shortlink/common/assert.ts';
+import { expect, it } from 'vitest';
+import { root } from '../harness/program.ts';
+import { PythonPackage } from '../harness/python-package.ts';
+
+const podmanCompose = new PythonPackage('podman-compose', '1.6.0', []);
+const recorder = `#!/bin/sh
+case "$1" in
+  --version) echo 'podman version 5.4.0' ;;
+  ps) echo '[]' ;;
+  create | run) (IFS='|'; echo "$*") | tr '\\n' ' ' >> containers; echo >> containers ;;
+esac
+`;
+
+/** Returns the arguments with which each container is created. */
+async function containersWith(dotEnv: string): Promise<readonly (readonly string[])[]> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-podman-'));
+  const { path: cwd } = folder;
+  copyFileSync(join(root, 'deploy/compose/compose.yaml'), join(cwd, 'compose.yaml'));
+  writeFileSync(join(cwd, '.env'), dotEnv);
+  writeFileSync(join(cwd, 'podman'), recorder, { mode: 0o755 });
+  const args = ['-m', 'podman_compose', '--podman-path', join(cwd, 'podman'), 'up', '--no-start', '--no-build'];
+  const env = { PATH: process.env['PATH'], PYTHONPATH: podmanCompose.folder };
+  await promisify(execFile)('python3', args, { cwd, env, timeout: 60_000 });
+  const lines = readFileSync(join(cwd, 'containers'), 'utf8').trim().split('\n');
+  return lines.map((line) => line.trim().split('|'));
+}
+
+function containerOf(containers: readonly (readonly string[])[], service: string): readonly string[] {
+  return defined(
+    containers.find((args) => args.includes(`com.docker.compose.service=${service}`)),
+    `the container of ${service}`,
+  );
+}
+
+it('under podman-compose, the bucket in .env reaches the node', { timeout: 300_000 }, async ({ skip }) => {
+  const unavailable = await podmanCompose.install();
+  skip(unavailable !== undefined, unavailable);
+  const variables = [
+    ['BACKUP_URL', 'SHORTLINK_BACKUP_URL', 's3://bucket/prefix'],
+    ['BACKUP_ENDPOINT', 'SHORTLINK_BACKUP_ENDPOINT', 'https://s3.example.com'],
+    ['BACKUP_REGION', 'SHORTLINK_BACKUP_REGION', 'eu-west-1'],
+    ['BACKUP_ALLOW_OTHER_CLUSTERS', 'SHORTLINK_BACKUP_ALLOW_OTHER_CLUSTERS', 'true'],
+    ['BACKUP_ACCESS_KEY_ID', 'AWS_ACCESS_KEY_ID', 'id'],
+    ['BACKUP_SECRET_ACCESS_KEY', 'AWS_SECRET_ACCESS_KEY', 'secret'],
+    ['BACKUP_GOOGLE_CREDENTIALS', 'GOOGLE_CREDENTIALS', '{"type": "service_account"}'],
+    ['BACKUP_AZURE_STORAGE_KEY', 'AZURE_STORAGE_KEY', 'key=='],
+  ] as const;
+  const containers = await containersWith(variables.map(([name, , value]) => `${name}='${value}'\n`).join(''));
+  const expected = variables.map(([, name, value]) => `${name}=${value}`);
+  expect(containerOf(containers, 'node')).toEqual(expect.arrayContaining(expected));
+  expect(containerOf(await containersWith(''), 'node')).toContain('SHORTLINK_BACKUP_URL=file:///backups');
+  // Podman does not assume Docker Hub for short names.
+  for (const service of ['caddy', 'backup-directory'])
+    expect(containerOf(containers, service)).toContainEqual(expect.stringMatching(/^docker\.io\/library\/caddy:/));
+});
