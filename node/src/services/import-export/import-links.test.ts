@@ -371,3 +371,12 @@ describe('an update keeps edits by default, so it', () => {
     ]);
   });
 });
+
+test('the result of a row without a code has a reason only if its message reports nothing but the code', async () => {
+  expect(await one({ url })).toMatchObject({ status: 'created', reason: 'codeAssigned' });
+  expect(await one({ url })).toMatchObject({ status: 'exists', reason: 'codeAssigned' });
+  expect(await one({ url }, { reuse: true })).toMatchObject({ status: 'exists', reason: 'codeAssigned' });
+  expect((await one({ url: other, title: 'a'.repeat(600) })).reason).toBeUndefined();
+  await one({ code: 'a', url });
+  expect((await one({ code: 'a', url: other }, { onConflict: 'rename' })).reason).toBeUndefined();
+});
