@@ -29,7 +29,7 @@ const exceptions: Readonly<Record<string, string>> = {
 };
 
 const name = String.raw`(?:[mM]essage|[dD]etails?|[rR]eason|[pP]roblem|[fF]ailure|[eE]rror|[wW]arning|[nN]otice|waitingFor|waitsFor)`;
-const text = String.raw`${name}(?: \?\? '')?`;
+const text = String.raw`(?<!args\.)${name}(?: \?\? '')?`;
 const patterns = [
   new RegExp(
     String.raw`${text}\)?(?:\.toLowerCase\(\))?\s*\??\.(?:includes|startsWith|endsWith|indexOf|match|matchAll|search|replace|replaceAll)\(`,
@@ -58,6 +58,7 @@ test.each([
   [`(error as Error).message.replace(/; confirm.*/, '')`, true],
   [`notice.replaceAll('pass --sheet', 'select')`, true],
   [`error.reason === 'noQuorum'`, false],
+  [`args.message.includes('-')`, false],
   [`typeof message === 'string' && ok`, false],
   [`/csv/.test(message.headers.accept)`, false],
 ])('%j matches message text: %s', (source, expected) => {
