@@ -28,7 +28,7 @@ export const levelReleases: Readonly<Record<number, string>> = {
   12: '0.11',
 };
 
-/** Returns the release that a level requires, for messages such as "release 0.2 or later". */
+/** Returns the release that a level requires, for messages such as "release 0.11 or later". */
 export function releaseFor(level: number): string {
   const release = levelReleases[level];
   return release === undefined ? 'a later release' : `release ${release} or later`;

@@ -247,15 +247,12 @@ groups:
             "pod", "$1", "name", "(.*)"
           ))
       - alert: ShortLinkNodeNotAlive
-        expr: |-
-          shortlink:node_down:max == 1
-          or on (namespace, shortlink_cluster)
-          max by (namespace, shortlink_cluster) (sum by (namespace, shortlink_cluster, pod) (shortlink_node_ring_nodes{state=~"DOWN|OUT"})) > 0
+        expr: shortlink:node_down:max == 1
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.pod }}Node {{ . }}{{ else }}A node{{ end }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is down.'
+          summary: Node {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is down.
           description: The node has stopped, is stalled, or is disconnected from the other nodes.
           runbook_url: RUNBOOKS/ShortLinkNodeNotAlive.md
       - alert: ShortLinkNodeNotScraped
@@ -501,11 +498,6 @@ groups:
         expr: |-
           max by (namespace, shortlink_cluster) (
             shortlink_node_chunk_garbage_bytes and shortlink_node_chunk_garbage_overdue_seconds > 5 * 3600
-            or (
-              min_over_time(shortlink_node_chunk_garbage_bytes[6h]) > 0
-              and shortlink_node_chunk_garbage_bytes offset 6h
-              unless on (namespace, shortlink_cluster) shortlink_node_chunk_garbage_overdue_seconds
-            )
           )
         for: 1h
         labels:

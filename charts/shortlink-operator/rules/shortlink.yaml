@@ -259,17 +259,13 @@ groups:
             ),
             "pod", "$1", "name", "(.*)"
           ))
-      # Before release 0.7, the leader reports only the number of nodes that are down.
       - alert: ShortLinkNodeNotAlive
-        expr: |-
-          shortlink:node_down:max == 1
-          or on (namespace, shortlink_cluster)
-          max by (namespace, shortlink_cluster) (sum by (namespace, shortlink_cluster, pod) (shortlink_node_ring_nodes{state=~"DOWN|OUT"})) > 0
+        expr: shortlink:node_down:max == 1
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: '{{ with $labels.pod }}Node {{ . }}{{ else }}A node{{ end }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is down.'
+          summary: Node {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} is down.
           description: The node has stopped, is stalled, or is disconnected from the other nodes.
           runbook_url: RUNBOOKS/ShortLinkNodeNotAlive.md
       - alert: ShortLinkNodeNotScraped
@@ -515,16 +511,10 @@ groups:
           summary: Chunk merges in shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are falling behind.
           description: A lookup may read up to {{ $value }} chunks. The target is chunks.maxCandidates (4 by default).
           runbook_url: RUNBOOKS/ShortLinkMergesFallBehind.md
-      # Release 0.1 does not report overdue garbage, so continuous garbage triggers the alert for its nodes.
       - alert: ShortLinkGarbageStays
         expr: |-
           max by (namespace, shortlink_cluster) (
             shortlink_node_chunk_garbage_bytes and shortlink_node_chunk_garbage_overdue_seconds > 5 * 3600
-            or (
-              min_over_time(shortlink_node_chunk_garbage_bytes[6h]) > 0
-              and shortlink_node_chunk_garbage_bytes offset 6h
-              unless on (namespace, shortlink_cluster) shortlink_node_chunk_garbage_overdue_seconds
-            )
           )
         for: 1h
         labels:

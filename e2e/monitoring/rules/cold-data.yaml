@@ -412,32 +412,6 @@ tests:
       - eval_time: 90m
         alertname: ShortLinkMergesFallBehind
         exp_alerts: []
-  - name: 'ShortLinkGarbageStays fires: it only grows'
-    interval: 1m
-    input_series:
-      - series: 'shortlink_node_chunk_garbage_bytes{namespace="web", shortlink_cluster="links", pod="links-0"}'
-        values: '1073741824x500'
-    alert_rule_test:
-      - eval_time: 8h
-        alertname: ShortLinkGarbageStays
-        exp_alerts:
-          - exp_labels:
-              namespace: web
-              severity: warning
-              shortlink_cluster: links
-            exp_annotations:
-              summary: 'Garbage collection in web/links is overdue.'
-              description: 'The object store holds 1GiB of unreferenced objects, some of which should have been deleted hours ago.'
-              runbook_url: 'RUNBOOKS/ShortLinkGarbageStays.md'
-  - name: 'ShortLinkGarbageStays is quiet: it comes and goes'
-    interval: 1m
-    input_series:
-      - series: 'shortlink_node_chunk_garbage_bytes{namespace="web", shortlink_cluster="links", pod="links-0"}'
-        values: '1073741824x100 0x100 1073741824x300'
-    alert_rule_test:
-      - eval_time: 8h
-        alertname: ShortLinkGarbageStays
-        exp_alerts: []
   - name: 'ShortLinkGarbageStays fires: an object is overdue'
     interval: 1m
     input_series:
@@ -466,15 +440,6 @@ tests:
         values: '0x500'
     alert_rule_test:
       - eval_time: 8h
-        alertname: ShortLinkGarbageStays
-        exp_alerts: []
-  - name: 'ShortLinkGarbageStays is quiet: a node of release 0.1 has had it for two hours'
-    interval: 1m
-    input_series:
-      - series: 'shortlink_node_chunk_garbage_bytes{namespace="web", shortlink_cluster="links", pod="links-0"}'
-        values: '1073741824x500'
-    alert_rule_test:
-      - eval_time: 2h
         alertname: ShortLinkGarbageStays
         exp_alerts: []
   - name: 'ShortLinkNoRoomForCopies fires: one was not kept'

@@ -4,46 +4,6 @@ rule_files:
   - ../../../charts/shortlink-operator/rules/shortlink.yaml
 evaluation_interval: 1m
 tests:
-  - name: 'ShortLinkNodeNotAlive fires: one is DOWN'
-    interval: 1m
-    input_series:
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="ALIVE"}'
-        values: '2x20'
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="DOWN"}'
-        values: '1x20'
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="OUT"}'
-        values: '0x20'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: ShortLinkNodeNotAlive
-        exp_alerts:
-          - exp_labels:
-              namespace: web
-              severity: warning
-              shortlink_cluster: links
-            exp_annotations:
-              summary: 'A node of web/links is down.'
-              description: 'The node has stopped, is stalled, or is disconnected from the other nodes.'
-              runbook_url: 'RUNBOOKS/ShortLinkNodeNotAlive.md'
-  - name: 'ShortLinkNodeNotAlive fires: one is OUT, and the leader moves'
-    interval: 1m
-    input_series:
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="OUT"}'
-        values: '1x5 _x15'
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-1", state="OUT"}'
-        values: '_x6 1x15'
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: ShortLinkNodeNotAlive
-        exp_alerts:
-          - exp_labels:
-              namespace: web
-              severity: warning
-              shortlink_cluster: links
-            exp_annotations:
-              summary: 'A node of web/links is down.'
-              description: 'The node has stopped, is stalled, or is disconnected from the other nodes.'
-              runbook_url: 'RUNBOOKS/ShortLinkNodeNotAlive.md'
   - name: 'ShortLinkNodeNotAlive is quiet: all are alive'
     interval: 1m
     input_series:

@@ -82,7 +82,7 @@ tests:
       - eval_time: 15m
         alertname: ShortLinkNodesCutOff
         exp_alerts: []
-  - name: 'ShortLinkNodeNotAlive is quiet: a leader of release 0.6 receives heartbeats from the node'
+  - name: 'ShortLinkNodeNotAlive is quiet: the leader receives heartbeats from the node'
     interval: 1m
     input_series:
       - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="DOWN"}'

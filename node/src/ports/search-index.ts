@@ -12,18 +12,18 @@ export interface LinkFilter {
   readonly tags?: readonly string[] | undefined;
   readonly creatorId?: string | undefined;
   readonly url?: string | undefined;
-  /** Results of `utmPhrases`. Each must belong to a current or former destination. It needs `attributionLevel`. */
+  /** Results of `utmPhrases`. Each must belong to a current or former destination. */
   readonly utm?: readonly string[] | undefined;
   readonly disabled?: boolean | undefined;
   /** The name of a domain, which may be the default one. */
   readonly domain?: string | undefined;
   /** A link must have one of these. Defaults to the statuses of live links. */
   readonly statuses?: readonly LinkStatus[] | undefined;
-  /** Only links for which the index knows no click at or after this time. It needs `attentionLevel`. */
+  /** Only links for which the index knows no click at or after this time. */
   readonly unusedSinceMs?: number | undefined;
-  /** Only links that were created before this time. An index of release 0.9 ignores it. */
+  /** Only links that were created before this time. */
   readonly createdBeforeMs?: number | undefined;
-  /** Only links whose `statusUntilMs` is at or before this time. It needs `attentionLevel`. */
+  /** Only links whose `statusUntilMs` is at or before this time. */
   readonly changesByMs?: number | undefined;
 }
 

@@ -10,7 +10,7 @@ export const countMetrics = {
   shortlink_node_counts_dropped_total: {
     type: 'counter',
     labels: { reason: ['bufferFull', 'unsupported', 'shutdown', 'expired'] },
-    help: 'Additions to series that were rejected or discarded: the buffer was full, the feature level was too low, the node shut down without a quorum, or a batch was unconfirmed for 29 days.',
+    help: 'Additions to series that were rejected or discarded: the buffer was full, the node was not ready, the node shut down without a quorum, or a batch was unconfirmed for 29 days.',
   },
   shortlink_node_counts_buffered_bytes: {
     type: 'gauge',

@@ -256,7 +256,7 @@ export class RoomHub implements Rooms {
 
   /** Without the list of nodes, delivery to this node alone would count as complete. */
   #requireNodes(): void {
-    if (!this.#knowsNodes) throw new ServiceError('unavailable', 'the cluster has not formed yet');
+    if (!this.#knowsNodes) throw new ServiceError('unavailable', 'this node is not ready; /readyz names the cause');
   }
 
   #isComplete(): boolean {

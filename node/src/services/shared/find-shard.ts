@@ -10,10 +10,10 @@ import type { Command } from '../../core/statemachine/commands/table.ts';
 import { routingKeyOf } from '../../core/statemachine/routing.ts';
 import type { Shards } from '../../ports/shards.ts';
 
-/** Returns the latest cluster map. @throws ServiceError unavailable if the cluster has not formed yet */
+/** Returns the latest cluster map. @throws ServiceError unavailable until the cluster has formed and has the minimum level */
 export function currentMap(shards: Pick<Shards, 'map'>): ClusterMap {
   const map = shards.map();
-  if (map === undefined) throw new ServiceError('unavailable', 'the cluster has not formed yet');
+  if (map === undefined) throw new ServiceError('unavailable', 'this node is not ready; /readyz names the cause');
   return map;
 }
 

@@ -83,7 +83,7 @@ export class MaintenanceJobs implements ChunkMaintenance {
 
   async #report({ request, progress }: RunningJob): Promise<MaintenanceReport> {
     const map = this.#context.shards.map();
-    if (map === undefined) throw new ServiceError('unavailable', 'the cluster has not formed yet');
+    if (map === undefined) throw new ServiceError('unavailable', 'this node is not ready; /readyz names the cause');
     if (request.kind === 'scrub' && request.repair) this.#onRepair?.();
     const writes = request.kind === 'gc' ? !request.dryRun : request.repair;
     if (writes && !this.#context.mayWrite()) throw new ServiceError('unavailable', uncheckedStore);

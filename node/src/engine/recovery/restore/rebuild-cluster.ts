@@ -154,7 +154,7 @@ function newState(
   const { clusterId, nodes: founders, from } = params;
   const { shards } = backup;
   const map = withLostHosts(backup.map, params.undone.hosts ?? []);
-  // Clear `formedForLevel`, which makes a newly formed cluster raise its feature level without the soak period.
+  // Without `formedForLevel`, the restored cluster also looks people up by the legacy ID of their address.
   const policy = { ...map.policy, ...params.policy, formedForLevel: undefined };
   const record = { clusterId, founders, initialShards: map.shards.length, policy };
   const timeMs = Math.max(

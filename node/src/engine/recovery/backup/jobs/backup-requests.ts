@@ -212,7 +212,7 @@ export class BackupRequests implements Backups {
 
   #map(): ClusterMap {
     const map = this.#context.shards.map();
-    if (map === undefined) throw new ServiceError('unavailable', 'the cluster has not formed yet');
+    if (map === undefined) throw new ServiceError('unavailable', 'this node is not ready; /readyz names the cause');
     return map;
   }
 }

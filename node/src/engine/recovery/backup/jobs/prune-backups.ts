@@ -25,6 +25,7 @@ import type { JobRun } from './backup-ports.ts';
 import { inspectBackup } from './inspect-backup.ts';
 
 interface OwnBackup extends BackupPosition {
+  readonly hasSequence: boolean;
   readonly name: string;
   readonly modifiedMs: number;
 }
@@ -74,7 +75,9 @@ export async function pruneBackups(run: JobRun, { keepMs }: BackupPolicy): Promi
   const isAwaited = (name: string): boolean =>
     pendingJobs(saved).some(({ id, kind, backup }) => id < run.job.id && kind === 'verify' && backup === name);
   const replaced = expiringOfReplaced(clusterId, (await readCatalog(target)).backups);
-  const candidates = [...withPlausibleTimes(replaced, nowMs), ...older];
+  // A cluster that wrote no sequence could not hold its retention after a downtime, and only its backups allow a return to
+  // its release. They therefore outlast the first backup after the upgrade.
+  const candidates = older.at(-1)?.hasSequence === false ? [] : [...withPlausibleTimes(replaced, nowMs), ...older];
   const due = candidates.filter(({ name, modifiedMs }) => confirmedMs - modifiedMs >= keepMs && !isAwaited(name));
   const expired = due.length > 0 && (await mayExpire(run, saved)) ? due : [];
   for (const { name } of expired) {
@@ -113,7 +116,7 @@ async function ownBackups({ target, clusterId }: JobRun, state: BackupState): Pr
     // A store that rejects even the newest manifest proves nothing about the other backups.
     if (manifest instanceof ObjectStoreError && name === state.last?.name) throw manifest;
     if (!(manifest instanceof Error) && manifest.clusterId === clusterId && isInHistory(state, entryOf(manifest)))
-      own.push({ ...positionOf(manifest), name, modifiedMs });
+      own.push({ ...positionOf(manifest), name, modifiedMs, hasSequence: manifest.sequence !== undefined });
   }
   return own.toSorted(comparePositions);
 }

@@ -3,6 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { expect, it } from 'vitest';
+import { decodeJson, encodeJson } from '../../../../core/cluster/map-codec.ts';
 import type { ObjectStore } from '../../../../ports/object-store.ts';
 import { RoleReader } from '../../../cold/base/node-role.ts';
 import { startBackupCluster } from '../testing/backup-cluster.ts';
@@ -41,6 +42,20 @@ it('a backup with a future date expires together with the next one', async () =>
   chunks.cluster.nowMs += dayMs / 12;
   await run('create', 'third');
   expect(await names()).toEqual(['third']);
+});
+
+it('expired backups without a sequence outlast the first backup that has one', async () => {
+  const { chunks, bucket, run, names } = await startBackupCluster({ keepMs: dayMs / 24 });
+  await run('create', 'old');
+  const name = 'backups/old.json';
+  const manifest = decodeJson(defined(bucket.get(name), name)) as object;
+  bucket.delete(name);
+  bucket.put(name, encodeJson({ ...manifest, sequence: undefined }), chunks.cluster.nowMs);
+  chunks.cluster.nowMs += dayMs / 12;
+  await run('create', 'first');
+  expect(await names()).toEqual(['first', 'old']);
+  await run('create', 'second');
+  expect(await names()).toEqual(['second', 'first']);
 });
 
 it('a leader whose clock the other nodes reject queues no backup', async () => {
