@@ -7,11 +7,7 @@ tests:
   - name: 'ShortLinkNodeNotAlive is quiet: all are alive'
     interval: 1m
     input_series:
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="ALIVE"}'
-        values: '3x20'
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="DOWN"}'
-        values: '0x20'
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="OUT"}'
+      - series: 'shortlink_node_member_down{namespace="web", shortlink_cluster="links", pod="links-0", name="links-1"}'
         values: '0x20'
     alert_rule_test:
       - eval_time: 10m
@@ -20,9 +16,7 @@ tests:
   - name: 'ShortLinkNodeNotAlive is quiet: one restarts'
     interval: 1m
     input_series:
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="ALIVE"}'
-        values: '3x5 2 3x15'
-      - series: 'shortlink_node_ring_nodes{namespace="web", shortlink_cluster="links", pod="links-0", state="DOWN"}'
+      - series: 'shortlink_node_member_down{namespace="web", shortlink_cluster="links", pod="links-0", name="links-1"}'
         values: '0x5 1 0x15'
     alert_rule_test:
       - eval_time: 10m
