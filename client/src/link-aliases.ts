@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds, lists and transfers the aliases of a link.
-import { liveStatuses } from '@shortlink/common/link-status.ts';
 import type { Link, Methods } from './api.gen.ts';
 import { defaultDomain, joinCode, splitCode } from './codes.ts';
 import { aliasedPath, aliasUrl, isAliasUrl } from './link-aliases.gen.ts';
+import { liveStatuses } from './link-status.gen.ts';
 
 type Target = Pick<Link, 'code' | 'creatorId'>;
 

@@ -58,7 +58,7 @@ const outputs: readonly Generated[] = [
   ...apiClientFiles(),
   booleanOptionsFile(),
   linkAttributesFile(),
-  ...['ab-tests', 'domains', 'link-aliases', 'short-urls', 'url-template', 'user-ids'].map((name) =>
+  ...['ab-tests', 'domains', 'link-aliases', 'link-status', 'short-urls', 'url-template', 'user-ids'].map((name) =>
     clientCopy(root, name),
   ),
   nodeOptionsFile(),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the filters in the route into searches.
 import type { Api } from '@shortlink/client';
-import { listedStatuses } from '@shortlink/common/link-status.ts';
+import { listedStatuses } from '@shortlink/client/link-status.gen.ts';
 import type { ExportFilter } from '@shortlink/importer/export-links.ts';
 import { hasPublicBase, pastedCode } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { liveStatuses } from '@shortlink/common/link-status.ts';
+import { liveStatuses } from '@shortlink/client/link-status.gen.ts';
 import type { VNode } from 'preact';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
 import { newLinkOf } from '../link/draft.ts';

@@ -122,7 +122,10 @@ async function ownBackups({ target, clusterId }: JobRun, state: BackupState): Pr
 }
 
 /** Gives each backup with a future date the time of the next one, so that it expires like the others. */
-function withPlausibleTimes(backups: readonly OwnBackup[], nowMs: number): readonly OwnBackup[] {
+function withPlausibleTimes<T extends { readonly modifiedMs: number }>(
+  backups: readonly T[],
+  nowMs: number,
+): readonly T[] {
   return backups.map((backup, i) => {
     if (!isFuture(backup.modifiedMs, nowMs)) return backup;
     const next = backups.slice(i).find(({ modifiedMs }) => !isFuture(modifiedMs, nowMs)) ?? backup;

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { createHash } from 'node:crypto';
 import { defined } from '@shortlink/common/assert.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { expect, it } from 'vitest';
-import { decodeJson, encodeJson } from '../../../../core/cluster/map-codec.ts';
+import { decodeChecked, encodeChecked } from '../../../../core/backup/checked-json.ts';
 import type { ObjectStore } from '../../../../ports/object-store.ts';
 import { RoleReader } from '../../../cold/base/node-role.ts';
 import { startBackupCluster } from '../testing/backup-cluster.ts';
@@ -48,9 +49,10 @@ it('expired backups without a sequence outlast the first backup that has one', a
   const { chunks, bucket, run, names } = await startBackupCluster({ keepMs: dayMs / 24 });
   await run('create', 'old');
   const name = 'backups/old.json';
-  const manifest = decodeJson(defined(bucket.get(name), name)) as object;
+  const sha256Of = (bytes: Uint8Array): Uint8Array => createHash('sha256').update(bytes).digest();
+  const manifest = decodeChecked(defined(bucket.get(name), name), name, sha256Of) as object;
   bucket.delete(name);
-  bucket.put(name, encodeJson({ ...manifest, sequence: undefined }), chunks.cluster.nowMs);
+  bucket.put(name, encodeChecked({ ...manifest, sequence: undefined }, sha256Of), chunks.cluster.nowMs);
   chunks.cluster.nowMs += dayMs / 12;
   await run('create', 'first');
   expect(await names()).toEqual(['first', 'old']);
