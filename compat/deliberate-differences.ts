@@ -45,6 +45,25 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     ],
   },
   {
+    step: 'Every API operation rejects a query parameter that it does not know',
+    requests: Object.fromEntries(
+      ['1', '0', '-1', 'x', '1.0', '99999', '1&limit=1'].map((value) => [
+        `GET /links/a?ignored=${value}`,
+        { status: 422, shape: { field: 'ignored' } },
+      ]),
+    ),
+  },
+  {
+    step: 'A filtered export includes expired links',
+    histories: [
+      {
+        pattern: /^reads: exportLinks\(root (?:domain|creatorId) \S+\) links\.length: .*\(more\)$/,
+        after: /how=expire/,
+        example: 'createLink; stopLink how=expire; wait',
+      },
+    ],
+  },
+  {
     step: '`auth.strictHostCheck` defaults to true',
     interfaces: ['options > node > auth.strictHostCheck > default changed from false to true'],
   },

@@ -26,7 +26,8 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 /** A longer list has `more` only if it has lost nothing. */
 function directionOf(before: readonly unknown[], after: readonly unknown[]): string {
   if (after.length < before.length) return 'fewer';
-  const identityOf = (item: unknown): unknown => (isObject(item) ? (item['id'] ?? item['value']) : item);
+  const identityOf = (item: unknown): unknown =>
+    isObject(item) ? (item['id'] ?? item['value'] ?? item['code']) : item;
   const kept = new Set(after.map(identityOf));
   return before.every((item) => kept.has(identityOf(item))) ? 'more' : 'others';
 }

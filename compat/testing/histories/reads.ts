@@ -6,7 +6,7 @@ import { linkStatuses } from '@shortlink/common/link-status.ts';
 import type { Operation } from '../../../api/src/operation.ts';
 import { operations } from '../../../api/src/resources/all.ts';
 import { root } from './connection.ts';
-import type { OperationId, OutputOf, Result } from './connection.ts';
+import type { InputOf, OperationId, OutputOf, Result } from './connection.ts';
 import { omissions } from './coverage.ts';
 import { team } from './model/people.ts';
 import type { World } from './model/world.ts';
@@ -23,6 +23,8 @@ const widest: Readonly<Record<string, object>> = {
   listAttention: { view: 'all' },
   getClicks: { currentLinks: false, includeImported: true },
 };
+
+const maxExportPages = 100;
 
 /** The audit log is data, although its operation counts as administration. */
 function isAboutHistory(id: string, { tag }: Operation): boolean {
@@ -81,6 +83,22 @@ function withStableEvents(result: Result): Result {
   return { ...result, body: { ...body, events } };
 }
 
+/** Joins the pages of an export, which may end anywhere. The export of a domain is compared regardless of its order. */
+async function wholeExport({ connection }: World, input: InputOf<'exportLinks'>): Promise<Result> {
+  const links: OutputOf<'exportLinks'>['links'][number][] = [];
+  let cursor: string | undefined;
+  for (let pages = 0; pages < maxExportPages; pages++) {
+    const page = await connection.call(root, 'exportLinks', { ...input, ...(cursor !== undefined && { cursor }) });
+    if (!page.isAccepted) return page;
+    links.push(...page.body.links);
+    cursor = page.body.nextCursor;
+    if (cursor !== undefined) continue;
+    if (input.domain !== undefined) links.sort((a, b) => a.code.localeCompare(b.code));
+    return { ...page, body: { ...page.body, links } };
+  }
+  throw new Error(`the export of ${JSON.stringify(input)} has more than ${maxExportPages} pages`);
+}
+
 /** `offered` has the operations and parameters of the cluster's release. */
 export async function readEverything(
   world: World,
@@ -93,7 +111,9 @@ export async function readEverything(
     if (operation.method !== 'GET' || !(id in routes) || !isAboutHistory(id, operation)) continue;
     for (const caller of personal.has(id) ? [root, ...callers] : [root]) {
       for (const input of inputsOf(world, operation)) {
-        const result = await connection.call(caller, id as OperationId, { ...widest[id], ...input });
+        const result = await (id === 'exportLinks'
+          ? wholeExport(world, input)
+          : connection.call(caller, id as OperationId, { ...widest[id], ...input }));
         results.push({
           ...withStableEvents(result),
           subject: [caller.name, ...Object.entries(input).flat()].join(' '),
