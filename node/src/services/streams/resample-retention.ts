@@ -4,6 +4,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { BatchRow } from '../../core/statemachine/reads/reads.ts';
 import { decodeBatch, messagesOf } from '../../core/statemachine/rows/stream-batch.ts';
+import { ttlMarginMs } from '../../core/statemachine/rows/stream-head.ts';
 import type { StreamHead } from '../../core/statemachine/rows/stream-head.ts';
 import { changedRetention, firstKept, samplesAfter } from '../../core/statemachine/rows/stream-retention.ts';
 import type { Retention, RetentionSample } from '../../core/statemachine/rows/stream-retention.ts';
@@ -27,7 +28,7 @@ export async function resampleRetention(
   const isLower = (limit: 'seconds' | 'bytes'): boolean =>
     (retention[limit] ?? Infinity) < (head.retention[limit] ?? Infinity);
   if (!isLower('seconds') && !isLower('bytes')) return [];
-  const first = firstKept({ ...head, retention }, head.usedMs);
+  const first = firstKept({ ...head, retention }, head.usedMs - ttlMarginMs(head));
   let replayed: StreamHead = { ...head, retention, first, marks: [] };
   let found: readonly RetentionSample[] = [];
   for await (const end of batchEnds(read, first, head.next)) {

@@ -10,6 +10,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { areJsonValues, isJson } from '@shortlink/common/json-type.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { AppendStream, Producer } from '../../core/statemachine/commands/streams/append-command.ts';
 import type { ChangeStream } from '../../core/statemachine/commands/streams/change-stream.ts';
@@ -19,6 +20,7 @@ import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../core/statemachine/results/stream-result.ts';
 import { encodeMessages } from '../../core/statemachine/rows/stream-batch.ts';
 import type { NewMessage } from '../../core/statemachine/rows/stream-batch.ts';
+import { ttlMarginLevel, ttlMarginMs } from '../../core/statemachine/rows/stream-head.ts';
 import type { StreamHead, StreamSettings } from '../../core/statemachine/rows/stream-head.ts';
 import { streamNameProblem, streamPoint } from '../../core/statemachine/rows/stream-keys.ts';
 import { keepAll } from '../../core/statemachine/rows/stream-retention.ts';
@@ -73,6 +75,8 @@ export interface StreamService {
    * stream is closed or has run out of numbers, this returns the stream's end.
    */
   nextNumber(head: StreamHead): number;
+  /** Returns whether a read that found this head must refresh the stream's TTL. */
+  isRefreshDue(head: StreamHead): boolean;
   /** Returns a page of messages starting at `from`, or undefined if the stream does not exist. */
   read(name: string, from: number, options: QueryOptions & ReadSize): Promise<StreamPage | undefined>;
   /** Lists streams whose names begin with `prefix`, page by page. */
@@ -148,12 +152,19 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     },
     head: async (name, options) => (await read(name, undefined, options))?.head,
     nextNumber: (head) => nextNumber(dependencies, head),
+    isRefreshDue: (head) => isRefreshDue(dependencies, head),
     read: async (name, from, options) => {
       const found = await read(name, from, options);
       return found && { ...pageOf(found, from), clusterLineage: thisCluster(dependencies).lineage };
     },
     list: async (query, options) => listAllStreams(dependencies, query, options),
   };
+}
+
+function isRefreshDue({ shards, clock }: ServiceDependencies, head: StreamHead): boolean {
+  if (head.settings.ttlSeconds === undefined) return false;
+  const missingMarginMs = levelOf(currentMap(shards)) < ttlMarginLevel ? ttlMarginMs(head) : 0;
+  return clock.nowMs() > head.usedMs + missingMarginMs;
 }
 
 function nextNumber(dependencies: ServiceDependencies, head: StreamHead): number {

@@ -24,9 +24,8 @@ export class TtlRefresher {
   /**
    * Records a read of the stream `name`, and refreshes the stream's TTL if the given head shows that a refresh is due.
    */
-  note(name: string, { settings, usedMs }: StreamHead, actor: Caller | undefined): void {
-    if (settings.ttlSeconds === undefined || this.#renewing.has(name)) return;
-    if (this.#clock.nowMs() - usedMs < settings.ttlSeconds * 100) return;
+  note(name: string, head: StreamHead, actor: Caller | undefined): void {
+    if (this.#renewing.has(name) || !this.#streams.isRefreshDue(head)) return;
     this.#renewing.add(name);
     const done = (): void => void this.#renewing.delete(name);
     // If the refresh fails, the next read retries it.

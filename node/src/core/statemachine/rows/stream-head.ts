@@ -31,7 +31,7 @@ export interface StreamHead {
   readonly next: number;
   readonly isDeleted: boolean;
   readonly isClosed: boolean;
-  /** The shard time of the last TTL refresh. */
+  /** The shard time from which the TTL counts: that of the last append, or of the last refresh plus `ttlMarginMs`. */
   readonly usedMs: number;
   /** The last `Stream-Seq` value. The next value must be greater. */
   readonly order: string | undefined;
@@ -225,6 +225,14 @@ function encodeRewind({ lineage, next, jumps }: Rewind): Uint8Array {
 function readRewind(value: Uint8Array): Rewind {
   const reader = new ByteReader(value);
   return { lineage: reader.varint(), next: reader.varint(), jumps: reader.remaining > 0 ? reader.varint() : undefined };
+}
+
+/** The feature level from which a refresh adds `ttlMarginMs`. */
+export const ttlMarginLevel = 12;
+
+/** Reads within this time after a refresh need no further one. It is a tenth of the TTL. */
+export function ttlMarginMs({ settings }: StreamHead): number {
+  return 100 * (settings.ttlSeconds ?? 0);
 }
 
 /** Returns when the stream expires unless its TTL is refreshed; undefined if it never expires. */

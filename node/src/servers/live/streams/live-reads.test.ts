@@ -141,9 +141,7 @@ it('asks an EventSource to reconnect while a stream is unavailable, and returns 
   expect((await fixture.request('GET', read)).status).toBe(503);
   expect((await fixture.request('GET', read, { headers: { ...accept, authorization: 'Bearer x' } })).status).toBe(200);
   expect((await fixture.request('GET', 'a?offset=-1&live=long-poll')).status).toBe(503);
-  expect((await fixture.request('POST', 'a?live=sse', { headers: { ...text, ...accept }, body: 'x' })).status).toBe(
-    503,
-  );
+  expect((await fixture.request('POST', 'a', { headers: { ...text, ...accept }, body: 'x' })).status).toBe(503);
 });
 
 function textIn(received: string): string {

@@ -120,7 +120,19 @@ it("reads extend a stream's TTL without causing a write for every read", async (
   }
   expect(writes() - before).toBeGreaterThan(3);
   expect(writes() - before).toBeLessThanOrEqual(30);
-  fixture.shards.nowMs += 100_000;
+  fixture.shards.nowMs += 110_000;
+  expect(await statusOf('HEAD', 'a')).toBe(404);
+});
+
+it.each([[[4]], [[4, 9]], [[50, 4, 4, 4]]])('a stream outlives its last read by its TTL: %j', async (pauses) => {
+  await fixture.request('PUT', 'a', { headers: { ...text, 'stream-ttl': '100' } });
+  for (const seconds of pauses) {
+    fixture.shards.nowMs += 1000 * seconds;
+    expect(await statusOf('GET', 'a?offset=now')).toBe(200);
+  }
+  fixture.shards.nowMs += 99_999;
+  expect(await statusOf('HEAD', 'a')).toBe(200);
+  fixture.shards.nowMs += 10_001;
   expect(await statusOf('HEAD', 'a')).toBe(404);
 });
 

@@ -8,6 +8,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { partsName, storedNameProblem } from '../../rows/message-parts.ts';
 import { countOfMessages, encodeBatch } from '../../rows/stream-batch.ts';
+import { ttlMarginLevel } from '../../rows/stream-head.ts';
 import type { StreamHead, StreamSettings } from '../../rows/stream-head.ts';
 import { streamHeadKey, streamPoint, streamPointRow, streamProducerKey } from '../../rows/stream-keys.ts';
 import { decodeProducer, encodeProducer } from '../../rows/stream-producer.ts';
@@ -109,7 +110,8 @@ function apply(context: ApplyContext, command: AppendStream): CommandResult {
     ...head,
     next: head.next + count,
     isClosed: head.isClosed || command.closes,
-    usedMs: timeMs,
+    // The margin of a refresh stays, so that a live reader does not cause a refresh after every append.
+    usedMs: context.state.level < ttlMarginLevel ? timeMs : Math.max(timeMs, head.usedMs),
     order: command.order ?? head.order,
     marks: count === 0 ? head.marks : samplesAfter(head, { number: head.next + count, timeMs, bytes }, maxBytes),
   };

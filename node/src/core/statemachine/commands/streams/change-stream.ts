@@ -6,7 +6,7 @@ import type { CommandResult } from '../../results/command-result.ts';
 import { isPartsName, storedNameProblem } from '../../rows/message-parts.ts';
 import { eraseMessage } from '../../rows/stream-batch.ts';
 import { noDeletions, withDeletion } from '../../rows/stream-deletions.ts';
-import { readSample, writeSample } from '../../rows/stream-head.ts';
+import { readSample, ttlMarginLevel, ttlMarginMs, writeSample } from '../../rows/stream-head.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import { streamBatchKey, streamHeadKey, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
 import {
@@ -104,7 +104,9 @@ function changed(head: StreamHead, command: ChangeStream, context: ApplyContext)
   if (action === 'delete') return { isDeleted: true, first: head.next };
   if (action === 'trim') return { first: Math.min(head.next, Math.max(head.first, number)) };
   if (action === 'keep' || action === 'keepMarked') return withRetention(head, command, context.retentionMs);
-  return action === 'fence' ? { fence: text } : { usedMs: context.state.timeMs };
+  if (action === 'fence') return { fence: text };
+  const { timeMs, level } = context.state;
+  return { usedMs: timeMs + (level < ttlMarginLevel ? 0 : ttlMarginMs(head)) };
 }
 
 function withRetention(head: StreamHead, command: ChangeStream, timeMs: number): Partial<StreamHead> {
