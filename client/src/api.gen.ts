@@ -264,6 +264,8 @@ export interface Methods {
     readonly status?: ReadonlyArray<LinkStatus> | undefined;
     /** Maximum number of creators. */
     readonly limit?: number | undefined;
+    /** The cursor returned with the previous page. */
+    readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<CreatorList>;
   /** Count links by tag. For members, only their own links are counted. */
   readonly listTags: (input?: {
@@ -292,7 +294,7 @@ export interface Methods {
     readonly timeZone?: string | undefined;
     /** First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour. */
     readonly from?: string | undefined;
-    /** Last day, inclusive. Defaults to today. */
+    /** Last day, inclusive, as YYYY-MM-DD. Defaults to today. A timestamp of midnight ends the day before. */
     readonly to?: string | undefined;
     /** A year, quarter or month instead of from and to, such as 2026, 2026-Q1 or 2026-03. */
     readonly period?: string | undefined;
@@ -300,7 +302,7 @@ export interface Methods {
     readonly codes?: ReadonlyArray<string> | undefined;
     /** Only links that have one of these tags now. May be repeated. */
     readonly tags?: ReadonlyArray<string> | undefined;
-    /** Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for the statistics of a creator. */
+    /** Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for a creator. */
     readonly currentLinks?: boolean | undefined;
     /** Only visits whose destination had this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
@@ -345,7 +347,7 @@ export interface Methods {
     /** Defaults to csv if the Accept header starts with text/csv. The typed client supports only json. */
     readonly format?: "json" | "csv" | undefined;
   }, options?: CallOptions) => Promise<ClickStats>;
-  /** Export click statistics. Returns the statistics of every selected link, without a limit on their number. Without currentLinks, the export of a creator includes its links in the trash, and that of the cluster includes all deleted links that were not purged. The period may have up to 1,100 days. Pass the same parameters, including from and to, for every page. */
+  /** Export click statistics. Returns the statistics of every selected link, without a limit on their number. With currentLinks=false, the export of a creator includes its links in the trash. Without currentLinks, that of the cluster includes all deleted links that were not purged. The period may have up to 1,100 days. Pass the same parameters, including from and to, for every page. */
   readonly exportClicks: (input?: {
     /** The code of a link. */
     readonly code?: string | undefined;
@@ -359,7 +361,7 @@ export interface Methods {
     readonly timeZone?: string | undefined;
     /** First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour. */
     readonly from?: string | undefined;
-    /** Last day, inclusive. Defaults to today. */
+    /** Last day, inclusive, as YYYY-MM-DD. Defaults to today. A timestamp of midnight ends the day before. */
     readonly to?: string | undefined;
     /** A year, quarter or month instead of from and to, such as 2026, 2026-Q1 or 2026-03. */
     readonly period?: string | undefined;
@@ -367,7 +369,7 @@ export interface Methods {
     readonly codes?: ReadonlyArray<string> | undefined;
     /** Only links that have one of these tags now. May be repeated. */
     readonly tags?: ReadonlyArray<string> | undefined;
-    /** Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for the statistics of a creator. */
+    /** Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for a creator. */
     readonly currentLinks?: boolean | undefined;
     /** Only visits whose destination had this utm_source, in any case, or none. */
     readonly utmSource?: string | undefined;
@@ -476,7 +478,7 @@ export interface Methods {
     readonly timeZone?: string | undefined;
     /** First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour. */
     readonly from?: string | undefined;
-    /** Last day, inclusive. Defaults to today. */
+    /** Last day, inclusive, as YYYY-MM-DD. Defaults to today. A timestamp of midnight ends the day before. */
     readonly to?: string | undefined;
     /** A year, quarter or month instead of from and to, such as 2026, 2026-Q1 or 2026-03. */
     readonly period?: string | undefined;
@@ -1731,7 +1733,7 @@ export interface ClickShare {
 export interface ClickStats {
   /** All-time clicks, without bots and link previews. Filters do not apply to all-time totals. */
   readonly total: number;
-  /** The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, this field needs top or includeImported, and only includeImported adds it to total. */
+  /** The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, includeImported=false leaves it out of total, and omits it unless top is set. */
   readonly importedClicks?: number;
   /** All-time visits by crawlers and monitors, and HEAD requests. */
   readonly bots: number;
@@ -1978,6 +1980,8 @@ export interface CreatorList {
     readonly creatorId: string;
     readonly count: number;
   }>;
+  /** Cursor for the next page; absent on the last page. */
+  readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
 }
@@ -3756,7 +3760,7 @@ export interface SharedReportToken {
 export interface SharedStats {
   /** All-time clicks, without bots and link previews. Filters do not apply to all-time totals. */
   readonly total: number;
-  /** The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, this field needs top or includeImported, and only includeImported adds it to total. */
+  /** The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, includeImported=false leaves it out of total, and omits it unless top is set. */
   readonly importedClicks?: number;
   /** All-time visits by crawlers and monitors, and HEAD requests. */
   readonly bots: number;

@@ -14,8 +14,7 @@ it(
     const clients = cluster.nodes.map((node) => connect({ nodes: [node.api], timeoutMs: 60_000 }));
     const visit = async (code: string): Promise<number> =>
       (await fetch(`${cluster.node(1).redirect}/${code}`, { redirect: 'manual' })).status;
-    const saved = await cli(cluster, 'link', 'create', url, '--code', 'pay/now', '--forward-path');
-    expect(saved).toMatchObject({ exitCode: 0, err: expect.stringContaining('warning: forwardPath has no effect') });
+    expect(await cli(cluster, 'link', 'create', url, '--code', 'pay/now')).toMatchObject({ exitCode: 0 });
 
     await cli(cluster, 'domain', 'update', 'default', '--root-url', url, '--not-found-url', url);
     const codes = ['pay/now'];

@@ -32,7 +32,7 @@ test(
     await fetch(`${cluster.node(1).redirect}/z-7?qr`, { redirect: 'manual' });
 
     const query = { tag: 'launch', timeZone: 'Europe/Berlin', includePrevious: true, top: 1 };
-    const from = new Date(Date.now() - days * dayMs).toISOString();
+    const from = new Date(Date.now() - days * dayMs).toLocaleDateString('sv', { timeZone: query.timeZone });
     const expected = {
       period: { clicks: linkCount * days + 1, scans: 1 },
       topLinks: [{ code: 'z-7', clicks: days + 1 }],

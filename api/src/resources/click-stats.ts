@@ -83,7 +83,7 @@ export const clickStats = z
     importedClicks: positive
       .optional()
       .describe(
-        'The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, this field needs top or includeImported, and only includeImported adds it to total.',
+        'The click totals that were imported with the current links. They belong to no period, and are part of total. If coverage.basis is history, includeImported=false leaves it out of total, and omits it unless top is set.',
       ),
     bots: natural.describe('All-time visits by crawlers and monitors, and HEAD requests.'),
     previews: natural.describe('All-time link previews, and prefetches that were redirected.'),

@@ -49,7 +49,9 @@ export const selection = {
     .describe('Only links on this domain. default names the default domain.'),
   timeZone: z.string().trim().max(64).default('UTC').describe('An IANA time zone, such as Europe/Berlin.'),
   from: dayOrTime.optional().describe('First day, as YYYY-MM-DD. Defaults to a period of 30 days, or 2 by hour.'),
-  to: dayOrTime.optional().describe('Last day, inclusive. Defaults to today.'),
+  to: dayOrTime
+    .optional()
+    .describe('Last day, inclusive, as YYYY-MM-DD. Defaults to today. A timestamp of midnight ends the day before.'),
   period: z
     .string()
     .trim()
@@ -62,7 +64,7 @@ export const selection = {
     .boolean()
     .optional()
     .describe(
-      'Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for the statistics of a creator.',
+      'Only the links that the creator or the cluster has now. With false, they keep the clicks of deleted and transferred links. Defaults to true for a creator.',
     ),
   utmSource: utm('utm_source'),
   utmMedium: utm('utm_medium'),
@@ -244,7 +246,7 @@ export const clickOperations = {
     tag: 'links',
     summary: 'Export click statistics',
     description:
-      'Returns the statistics of every selected link, without a limit on their number. Without currentLinks, the export of a creator includes its links in the trash, and that of the cluster includes all deleted links that were not purged. The period may have up to 1,100 days. Pass the same parameters, including from and to, for every page.',
+      'Returns the statistics of every selected link, without a limit on their number. With currentLinks=false, the export of a creator includes its links in the trash. Without currentLinks, that of the cluster includes all deleted links that were not purged. The period may have up to 1,100 days. Pass the same parameters, including from and to, for every page.',
     parameters: {
       ...selection,
       rows: z

@@ -139,12 +139,12 @@ export const searchOperations = {
     path: '/api/v1/creators',
     summary: 'Count links by creator',
     description: 'Members see only themselves.',
-    parameters: { status, limit: limit.default(100).describe('Maximum number of creators.') },
+    parameters: { status, limit: limit.default(100).describe('Maximum number of creators.'), cursor },
     response: {
       status: 200,
       description: 'The creators with the most links first.',
       schema: z
-        .object({ creators: z.array(z.object({ creatorId: z.string(), count: positive })), complete })
+        .object({ creators: z.array(z.object({ creatorId: z.string(), count: positive })), nextCursor, complete })
         .meta({ id: 'CreatorList' }),
     },
   }),

@@ -46,8 +46,6 @@ function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: r
   const query = useClicks(selection, async (period, options) =>
     api.getClicks({ ...period, ...selection, top: topLinksMax }, options),
   );
-  // An export has the links that the figures cover.
-  const currentLinks = (!isOfLinks && query.data?.coverage?.basis === 'links') || undefined;
   const links = isOfLinks || creator ? 'the matching links' : user.role === 'member' ? 'your links' : 'all links';
   const utmCampaign = chosen.utmCampaign === 'none' ? undefined : chosen.utmCampaign;
   const subject = link === undefined ? { tag, utmCampaign, creatorId: creator } : { code: link };
@@ -62,7 +60,7 @@ function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: r
           />
         )}
         {canEdit() && <ShareButton subject={subject} />}
-        <ExportMenu selection={{ ...selection, currentLinks }} />
+        <ExportMenu selection={selection} />
       </PageHeader>
       {tags.includes(sampleTag) && (
         <Notice tone="warn">

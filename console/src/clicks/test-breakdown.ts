@@ -34,7 +34,7 @@ export function useTestBreakdown(link: Api.Link, chosen: Chosen): Breakdown | un
     const { atMs, kind } = await loadStart(link, options);
     const testStart = new Date(atMs).toISOString();
     // The next quarter hour can be tomorrow, and a period cannot start in the future.
-    const from = new Date(atMs - dayMs).toISOString();
+    const from = new Date(atMs - dayMs).toISOString().slice(0, 10);
     const stats = await api.getClicks({ ...selection, from, testStart }, options);
     const split = variants.map(({ share }) => share).join('/');
     const note =

@@ -141,8 +141,8 @@ export interface SearchIndex {
   including<T>(links: readonly IndexedLink[], query: () => T): T;
   /** Returns the most used tags of one creator, or of all creators. */
   countTags(filter: TagFilter, limit: number, after?: TagCount): readonly TagCount[];
-  /** Returns the creators with the most links. */
-  countCreators(filter: TagFilter, limit: number): readonly CreatorCount[];
+  /** Returns the creators with the most links. The `tag` of `after` is the last creator of the previous page. */
+  countCreators(filter: TagFilter, limit: number, after?: TagCount): readonly CreatorCount[];
   /** Raises click totals, ignoring lower ones and links that are not in the index. */
   setClicks(totals: readonly LinkClicks[]): void;
   /** Recomputes the clicks of each tag from the stored totals. */

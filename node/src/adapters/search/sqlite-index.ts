@@ -213,11 +213,13 @@ export class SqliteIndex implements SearchIndex {
       .map((row) => ({ tag: String(row['tag']), count: Number(row['n']) }));
   }
 
-  countCreators(filter: TagFilter, limit: number): readonly CreatorCount[] {
+  countCreators(filter: TagFilter, limit: number, after = beforeAllTags): readonly CreatorCount[] {
     const { where, values } = tagCondition(filter);
-    const sql = `SELECT creator, sum(count) AS n FROM creators ${where} GROUP BY creator ORDER BY n DESC, creator LIMIT ?`;
+    const sql = `
+      SELECT creator, sum(count) AS n FROM creators ${where}
+      GROUP BY creator HAVING (-n, creator) > (?, ?) ORDER BY n DESC, creator LIMIT ?`;
     return this.#sql(sql)
-      .all(...values, limit)
+      .all(...values, -after.count, after.tag, limit)
       .map((row) => ({ creatorId: String(row['creator']), count: Number(row['n']) }));
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Words the importer's remedies as flags.
+import { shellWord } from '@shortlink/common/shell-word.ts';
 import type { Answer, Change, Setting, Wording } from '@shortlink/importer/model/messages.ts';
 import type { ImportError, ReadOptions } from '@shortlink/importer/model/source.ts';
 
@@ -30,7 +31,7 @@ export const cliWording: Wording = { adviceFor: (change) => `pass ${flagsOf(chan
 
 function flagsOf(change: Change): string {
   if (typeof change === 'string') return flags[change];
-  if ('team' in change) return `--team ${change.team}`;
+  if ('team' in change) return `--team ${shellWord(change.team)}`;
   const { columns = {}, ignore = [] } = change;
   // An answer has no character that a shell alters within double quotes.
   const quoted = (column: string): string => (/^\d*$/.test(column) ? column : `"${column}"`);

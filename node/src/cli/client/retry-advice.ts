@@ -3,6 +3,7 @@
 // that makes a retry safe.
 import { randomUUID } from 'node:crypto';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { shellWord } from '@shortlink/common/shell-word.ts';
 
 /**
  * Extends the error of a failed write with the flags needed to retry it safely, unless the write was definitely
@@ -10,7 +11,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
  */
 export function withRetryAdvice(error: unknown, key: string, near?: string): unknown {
   if (!(error instanceof CliError) || error.exit !== 'unavailable') return error;
-  const flags = `--idempotency-key ${key}${near === undefined ? '' : ` --near ${near}`}`;
+  const flags = `--idempotency-key ${shellWord(key)}${near === undefined ? '' : ` --near ${shellWord(near)}`}`;
   return new CliError(error.exit, `${error.message}\nto retry without writing twice, add: ${flags}`, { cause: error });
 }
 

@@ -12,6 +12,8 @@ export interface Completeness {
   readonly truncated?: boolean | undefined;
   readonly truncatedAt?: string | undefined;
   readonly unusedCaveat?: string | undefined;
+  readonly clicksHeld?: string | undefined;
+  readonly partial?: boolean | undefined;
   readonly caveats?: readonly Caveat[] | undefined;
 }
 
@@ -24,7 +26,7 @@ export async function awaitWhole<T extends Completeness>(request: () => Promise<
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     const response = await request();
-    const mayImprove = response.truncated !== true && response.unusedCaveat === undefined;
+    const mayImprove = response.truncated !== true && (response.unusedCaveat ?? response.clicksHeld) === undefined;
     if (whyIncomplete(response) === undefined || !mayImprove || performance.now() + retryAfterMs > deadlineMs)
       return response;
     await sleep(retryAfterMs);
@@ -37,13 +39,17 @@ export function requireWhole(...responses: readonly Completeness[]): void {
   if (cause !== undefined) throw new CliError('failed', `the result is incomplete: ${cause}`);
 }
 
-function whyIncomplete({ complete, truncated, truncatedAt, unusedCaveat, caveats }: Completeness): string | undefined {
+function whyIncomplete(response: Completeness): string | undefined {
+  const { complete, truncated, truncatedAt, unusedCaveat, clicksHeld, partial, caveats } = response;
   if (truncated === true) {
     const scope = truncatedAt === undefined ? 'older links' : `links created up to ${truncatedAt}`;
     return `it may lack ${scope}, because the cluster has more links than search.maxLinks; raise that option, or list the links of one owner with link list --creator-id`;
   }
   if (complete === false)
     return unusedCaveat ?? 'the search index is being built or is behind; try again, or raise --timeout';
+  if (clicksHeld !== undefined) return `recent clicks are held in memory: ${clicksHeld}`;
+  if (partial === true) return 'a node is unreachable, so recent clicks may be missing';
   const omission = caveats?.find((caveat) => omissions.has(caveat));
+  if (omission === 'importsOmitted') return `${caveatTexts[omission]}; pass --include-imported=false to leave them out`;
   return omission && caveatTexts[omission];
 }

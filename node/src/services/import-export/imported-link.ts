@@ -15,7 +15,7 @@ import type { LinkAction, LinkVersion } from '../../core/statemachine/rows/link-
 import { expiredUrlOf } from '../../core/statemachine/rows/link-row.ts';
 import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
 import { checkLinkUrl, checkUrl } from '../links/fields/allowed-urls.ts';
-import { checkAttributes } from '../links/fields/check-attributes.ts';
+import { checkAttributes, policyForExisting } from '../links/fields/check-attributes.ts';
 import { checkNewCode } from '../links/fields/link-codes.ts';
 import { domainNameOf } from '../links/fields/link-domains.ts';
 import { anonymousCreatorId, checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
@@ -140,9 +140,10 @@ export function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean
 function linkOf({ policy }: CreateContext, state: ImportedState, row: ImportedLink & Pick<Link, 'creatorId'>): Link {
   if (state.url === undefined) throw invalid('url is required');
   if ((state.expiresAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
-  const url = checkLinkUrl(state.url, policy.destinations);
+  const destinations = row.createdAtMs === undefined ? policy.destinations : policyForExisting(policy.destinations);
+  const url = checkLinkUrl(state.url, destinations);
   const given = { ...state, importedVisits: row.importedVisits, origin: encodeOrigin(row) };
-  const attributes = checkAttributes(given, policy.destinations);
+  const attributes = checkAttributes(given, destinations);
   return {
     code: '',
     url,

@@ -212,7 +212,8 @@ function resultsWith({ index }: OpenIndex, request: IndexRequest, evicted: Evict
 
 function resultsOf(index: SearchIndex, request: IndexRequest): Results {
   const { type, filter, each, summarize, byClicks = false, countUpTo, limit, after } = request;
-  if (type === 'creators') return { hits: [], tags: [], creators: index.countCreators(filter, limit) };
+  if (type === 'creators')
+    return { hits: [], tags: [], creators: index.countCreators(filter, limit, request.afterTag) };
   if (type === 'tags')
     return { hits: [], tags: index[byClicks ? 'rankTags' : 'countTags'](filter, limit, request.afterTag) };
   if (each !== undefined) {

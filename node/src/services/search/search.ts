@@ -7,7 +7,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { aliasUrl, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isLive, linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
-import type { CreatorCount, LinkFilter, LinkSummary, SearchHit, SummaryFilter } from '../../ports/search-index.ts';
+import type { LinkFilter, LinkSummary, SearchHit, SummaryFilter } from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { checkHost } from '../links/fields/link-domains.ts';
 import { checkCreatorId } from '../links/fields/link-fields.ts';
@@ -22,8 +22,8 @@ import { linksPerRead, readLinks } from './read-links.ts';
 import type { LinkSource, LinkState } from './read-links.ts';
 import { withCodes } from './short-urls.ts';
 import type { ShortUrlBases } from './short-urls.ts';
-import { readTagPage } from './tag-pages.ts';
-import type { TagPage, TagQuery } from './tag-pages.ts';
+import { readCreatorPage, readTagPage } from './tag-pages.ts';
+import type { CreatorPage, TagPage, TagQuery } from './tag-pages.ts';
 
 export interface SearchFilter extends LinkFilter {
   /** If true, `domain` is not resolved as a host. The name of a removed domain can become a host of another one. */
@@ -71,11 +71,6 @@ export interface SearchSummary extends Pick<SummaryFilter, 'excludeBlocked'> {
   readonly complete: boolean;
 }
 
-export interface CreatorPage {
-  readonly creators: readonly CreatorCount[];
-  readonly complete: boolean;
-}
-
 /** Failures are ServiceErrors. */
 export interface SearchService {
   links(query: SearchQuery, options: SearchOptions): Promise<SearchPage>;
@@ -96,7 +91,7 @@ export interface SearchService {
   /** Returns the likely corrections of each code, the best first. The caller must read and check the links. */
   similarCodes(codes: readonly string[], limit: number, options: CallOptions): Promise<readonly (readonly string[])[]>;
   tags(query: TagQuery, options: SearchOptions): Promise<TagPage>;
-  creators(query: Pick<SearchQuery, 'statuses' | 'limit'>, options: SearchOptions): Promise<CreatorPage>;
+  creators(query: Pick<SearchQuery, 'statuses' | 'limit' | 'cursor'>, options: SearchOptions): Promise<CreatorPage>;
 }
 
 /** `router` is undefined if search is disabled. */
@@ -155,10 +150,8 @@ export function newSearchService(
     similarCodes: async (similarTo, limit, { deadlineMs }) =>
       (await queryIndex({ type: 'links', filter: {}, similarTo, limit }, { deadlineMs })).codes ?? [],
     tags: async (query, options) => readTagPage(async (request) => queryIndex(request, options), query),
-    creators: async ({ statuses = liveStatuses, limit }, options) => {
-      const { creators = [], complete } = await queryIndex({ type: 'creators', filter: { statuses }, limit }, options);
-      return { creators, complete };
-    },
+    creators: async ({ statuses = liveStatuses, ...page }, options) =>
+      readCreatorPage(async (request) => queryIndex(request, options), { statuses, ...page }),
   };
 }
 

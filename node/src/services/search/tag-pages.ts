@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pages through the tag counts. A cursor is the last tag of a page with its counts, so it is valid on every node.
+// Pages through the counts of tags and of creators. A cursor is the last tag of a page with its counts, so it is valid on every node.
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { TagCount, TagFilter } from '../../ports/search-index.ts';
+import type { CreatorCount, TagCount, TagFilter } from '../../ports/search-index.ts';
 import { fromBase64Url, toBase64Url } from '../shared/base64url.ts';
 import { decodeIndexMessage, encodeIndexMessage, isTagCount } from './index-messages.ts';
 import type { IndexRequest, IndexResponse } from './index-messages.ts';
@@ -19,6 +19,22 @@ export interface TagPage {
   readonly complete: boolean;
 }
 
+export interface CreatorPage extends Omit<TagPage, 'tags'> {
+  readonly creators: readonly CreatorCount[];
+}
+
+/** Creators are ordered and paged like tags. @throws ServiceError */
+export async function readCreatorPage(
+  queryIndex: (request: IndexRequest) => Promise<IndexResponse>,
+  query: TagQuery,
+): Promise<CreatorPage> {
+  const { tags, ...page } = await readTagPage(async (request) => {
+    const { creators = [], ...response } = await queryIndex({ ...request, type: 'creators' });
+    return { ...response, tags: creators.map(({ creatorId, count }) => ({ tag: creatorId, count })) };
+  }, query);
+  return { creators: tags.map(({ tag, count }) => ({ creatorId: tag, count })), ...page };
+}
+
 /** @throws ServiceError */
 export async function readTagPage(
   queryIndex: (request: IndexRequest) => Promise<IndexResponse>,
@@ -28,7 +44,7 @@ export async function readTagPage(
   const { tags, complete } = await queryIndex({ type: 'tags', filter, byClicks, afterTag, limit: limit + 1 });
   // During a rolling upgrade, the index of another node may ignore `afterTag`, and return the first page again.
   if (afterTag !== undefined && tags.some((tag) => compareTags(tag, afterTag) <= 0))
-    throw new ServiceError('unavailable', 'the node with the search index cannot continue a list of tags; upgrade it');
+    throw new ServiceError('unavailable', 'the node with the search index cannot continue this list; upgrade it');
   const last = tags.length > limit ? tags[limit - 1] : undefined;
   return { tags: tags.slice(0, limit), nextCursor: last && toBase64Url(encodeIndexMessage(last)), complete };
 }

@@ -10,8 +10,7 @@ const url = 'https://example.com/';
 const call = { deadlineMs: Infinity };
 const header = { 'redirect.countryHeader': 'CF-IPCountry' };
 
-function linksWith(options: Parameters<typeof configWith>[0]) {
-  const shards = new FakeShards();
+function linksWith(options: Parameters<typeof configWith>[0], shards = new FakeShards()) {
   return newLinksService(
     fakeDependencies(shards),
     linkPolicy(configWith(options), shards, () => undefined),
@@ -64,6 +63,14 @@ test.each([
     expect.stringContaining('redirect loop'),
   );
   await expect(linksWith(rejecting).create(link, call)).rejects.toThrow('this service itself (example.org/go/)');
+});
+
+test('a stored link under the path /go can be enabled again', async () => {
+  const shards = new FakeShards();
+  await linksWith(underPath, shards).create({ url: 'https://example.org/go/new', code: 'old' }, call);
+  const links = linksWith(rejecting, shards);
+  await links.update('old', { disabled: true }, call);
+  expect(await links.update('old', { disabled: false }, call)).toMatchObject({ disabled: false });
 });
 
 test.each(['example.org/', 'example.org/golf', 'example.org/a/go/', 'example.org:8443/go/a', 'example.com/go/a'])(

@@ -15,7 +15,7 @@ export const clickFlags = {
   'current-links': {
     kind: 'bool',
     default: false,
-    help: 'Only the links that the creator or the cluster has now, without deleted and transferred ones. This is the default for the statistics of a creator; --current-links=false includes them.',
+    help: 'Only the links that the creator or the cluster has now, without deleted and transferred ones. This is the default for a creator; --current-links=false includes them.',
   },
   'utm-source': utm('utm_source'),
   'utm-medium': utm('utm_medium'),

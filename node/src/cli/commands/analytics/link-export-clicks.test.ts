@@ -65,8 +65,8 @@ test('every export reports clicks that are held in memory', async () => {
   onTestFinished(() => whyHeld.mockRestore());
   const warning = 'recent clicks are held in memory: a node’s disk is full';
   for (const rows of ['links', 'combinations']) {
-    const { err } = await runCli(['link', 'export-clicks', '--rows', rows], environment);
-    expect(err).toContain(warning);
+    const result = await runCli(['link', 'export-clicks', '--rows', rows], environment);
+    expect(result).toMatchObject({ exitCode: 1, out: '', err: expect.stringContaining(warning) });
   }
   for (const path of ['clicks?format=csv', 'clicks:export?format=csv', 'clicks:export?format=ndjson']) {
     const { headers } = await fetch(`${api.origin}/api/v1/${path}`, {

@@ -57,7 +57,6 @@ export const linkExportClicks = command({
     const startMs = Date.now();
     const { header, linesOf } = exportText(rows, format);
     const caveats = new Set<Caveat>();
-    let clicksHeld: string | undefined;
     async function* texts(): AsyncGenerator<string> {
       let cursor: string | undefined;
       do {
@@ -68,12 +67,10 @@ export const linkExportClicks = command({
           query.to ??= new LocalDays(query.timeZone ?? 'UTC').format(startMs).slice(0, 10);
         yield (cursor === undefined ? mark + header : '') + linesOf(page[rows] ?? []);
         for (const caveat of page.caveats ?? []) caveats.add(caveat);
-        clicksHeld ??= page.clicksHeld;
         cursor = page.nextCursor;
       } while (cursor !== undefined);
     }
     await write(io, out, texts());
-    if (clicksHeld !== undefined) io.err(`warning: recent clicks are held in memory: ${clicksHeld}`);
     for (const caveat of caveats) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
   },
 });

@@ -37,6 +37,7 @@ export const linkStats = command({
       kind: 'enum',
       values: ['days', 'week', 'month', 'quarter', 'year'],
       default: 'days',
+      derived: 'the unit of a calendar period, or else days',
       help: 'Compare with as many days before, or with the same days a week, month, quarter or year earlier. Implies --previous.',
     },
     'include-imported': {
@@ -70,11 +71,11 @@ export const linkStats = command({
     else printResult(io, output, stats, () => statsText(stats));
     if (stats.period.clicks === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');
-    if (stats.clicksHeld !== undefined) io.err(`warning: recent clicks are held in memory: ${stats.clicksHeld}`);
-    else if (stats.partial) io.err('warning: the shard has no quorum, so recent clicks may be missing');
     for (const caveat of stats.caveats ?? [])
       if (!omissions.has(caveat)) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
     for (const note of notesOf(stats, flags['include-imported'])) io.err(`note: ${note}`);
+    if (query.creatorId !== undefined && query.currentLinks === undefined && stats.coverage?.basis === 'history')
+      io.err('note: not all current links could be read, so each click counts for whoever owned its link at the time');
     requireWhole(stats);
   },
 });

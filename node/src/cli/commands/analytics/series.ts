@@ -14,7 +14,7 @@ const nameArgument = { name: 'name', help: 'the series name' } as const;
 const timeFlag = { kind: 'string', unit: 'TIME' } as const;
 const defaultSum = 'count';
 
-const partialWarnings = {
+const partialCauses = {
   nodeUnreachable: 'an unreachable node may hold buffered additions',
   stale: 'the node has no quorum, so recent additions through other nodes are missing',
   pendingOnly: 'the stored values are unavailable, so only this node’s buffered additions are shown',
@@ -70,8 +70,9 @@ export const seriesGet = command({
       throw new CliError('usage', `--resolution must be one of: ${resolutions.join(', ')}`);
     const range = { resolution, from: timestampOf(flags.from), to: timestampOf(flags.to) };
     const series = await clientOf(apiOf(flags)).getSeries({ series: args.name, ...range });
-    if (series.partialReason !== undefined) io.err(`warning: partial result: ${partialWarnings[series.partialReason]}`);
     printResult(io, flags.output, series, () => seriesText(series));
+    if (series.partialReason !== undefined)
+      throw new CliError('failed', `the result is incomplete: ${partialCauses[series.partialReason]}`);
   },
 });
 

@@ -18,7 +18,7 @@ export const linkList = command({
   path: ['link', 'list'],
   summary: 'List the links that you can see, or those of a creator',
   details: [
-    'The newest links come first. With --creator-id, the oldest come first, and the search index is not needed.',
+    'The newest links come first. With --creator-id, the oldest come first, and the search index is not needed. That list omits expired links, which link search finds.',
   ],
   args: [],
   flags: {

@@ -32,7 +32,8 @@ export const filterFlags = {
     kind: 'enum',
     values: ['any', ...linkStatuses],
     default: 'any',
-    help: 'Only links with this status. Without this flag, deleted links are omitted.',
+    derived: 'all but deleted',
+    help: 'Only links with this status.',
   },
 } as const;
 

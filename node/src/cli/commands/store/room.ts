@@ -75,10 +75,13 @@ export const roomMembers = command({
   run: async ({ flags, args, io }) => {
     const { listMembers } = await import('../../client/room-client.ts');
     const { members, subscribers, isComplete } = await listMembers(flags, args.room);
-    if (!isComplete)
-      io.err('shortlink: warning: the list is incomplete, because a node is unreachable or there are too many members');
     printResult(io, flags.output, { members, subscribers, isComplete }, () =>
       [...members.map((member) => visibleText(member)), `(${counted(subscribers, 'subscriber')})`].join('\n'),
     );
+    if (!isComplete)
+      throw new CliError(
+        'failed',
+        'the list is incomplete, because a node is unreachable or there are too many members',
+      );
   },
 });

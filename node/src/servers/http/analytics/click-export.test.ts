@@ -131,14 +131,15 @@ test.each(['daily sums', 'segments', 'rows'])(
   },
 );
 
-test("a creator's export includes its trash, and no export includes a purged link", async () => {
+test("a creator's export includes its trash on request, and no export includes a purged link", async () => {
   for (const code of ['trashed', 'purged']) {
     await create(code);
     await add(code, {});
   }
   await api.request('DELETE', '/api/v1/links/trashed');
   await api.request('POST', '/api/v1/links:purge', { body: { code: 'purged' }, token: adminToken });
-  for (const query of ['', 'creatorId=ann']) {
+  expect(await linkRows('creatorId=ann')).toEqual([]);
+  for (const query of ['', 'creatorId=ann&currentLinks=false']) {
     expect(await linkRows(query)).toMatchObject([{ code: 'trashed', deleted: true }]);
     expect(await combinationRows(query)).toMatchObject([{ code: 'trashed', deleted: true }]);
   }

@@ -5,9 +5,11 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { ClickService, ClickStats } from '../../../services/clicks/clicks.ts';
 import { clickCsv } from '../../../services/clicks/export/click-csv.ts';
 import { withStoredNames } from '../../../services/clicks/query/filter-values.ts';
+import { isHistory, isWholeCluster } from '../../../services/clicks/query/link-selection.ts';
 import type { ClickOptions } from '../../../services/clicks/query/link-selection.ts';
 import { withCalendarDates } from '../../../services/clicks/read/calendar-period.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
+import { incompleteExport } from '../../../services/search/incomplete-export.ts';
 import { hasScope, missingPermission } from '../../auth/authorization.ts';
 import { JsonText, StreamedText } from '../request/handler.ts';
 import type { Context, Handlers } from '../request/handler.ts';
@@ -24,13 +26,16 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
       const isCsv =
         format === undefined ? /^text\/csv\b/i.test(context.message.headers.accept ?? '') : format === 'csv';
       if (!isCsv) return stats;
+      if (stats.caveats.includes('linksOmitted')) throw incompleteExport(undefined, 'use format=json');
       warnIfHeld(context, stats.clicksHeld);
       for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
       return new JsonText(clickCsv(stats, omitSelection === true ? undefined : query));
     }),
     exportClicks: withQueryWarnings(async ({ rows, format, cursor, ...selection }, context) => {
       const stored = await withStoredNames(withCalendarDates(selection));
-      const query = clicks.withLastDay({ ...stored, interval: 'day' } as const);
+      const isOfOwner = isHistory(stored) && !isWholeCluster(stored, optionsOf(context));
+      const { currentLinks = isOfOwner || undefined } = stored;
+      const query = clicks.withLastDay({ ...stored, currentLinks, interval: 'day' } as const);
       const options = () => ({ ...optionsOf(context), ...context.newDeadline() });
       const request = { clicks, shortUrls, rows, query, options };
       const clicksHeld = await clicks.whyHeld();

@@ -76,11 +76,14 @@ export async function listTags(exchange: Exchange, query: URLSearchParams, hasSt
   const page = pageOf(query, allItems);
   const compare = comparatorOf(valueOf(query, 'orderBy') ?? 'tag-ASC', tagKeys);
   const term = normalizeTag(query.get('searchTerm') ?? '');
-  const { value } = await exchange.call('listTags', {
-    sort: hasStats ? 'clicks' : 'links',
-    limit: limits.listMaxLinks,
-  });
-  const tags = value.tags.filter(({ tag }) => tag.includes(term)).toSorted(compare);
+  const request = { sort: hasStats ? 'clicks' : 'links', limit: limits.listMaxLinks } as const;
+  let { value } = await exchange.call('listTags', request);
+  const all = [...value.tags];
+  while (value.nextCursor !== undefined) {
+    ({ value } = await exchange.call('listTags', { ...request, cursor: value.nextCursor }));
+    all.push(...value.tags);
+  }
+  const tags = all.filter(({ tag }) => tag.includes(term)).toSorted(compare);
   const data = tags
     .slice(page.offset, page.offset + page.limit)
     .map(({ tag, count, clicks = 0 }) => (hasStats ? { tag, shortUrlsCount: count, ...visitsJson(clicks) } : tag));

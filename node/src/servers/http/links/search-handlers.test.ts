@@ -104,5 +104,10 @@ test('a member sees only their own links and tags, and a viewer sees all', async
   expect(await asViewer('/api/v1/creators?status=active')).toMatchObject({
     creators: [{ creatorId: 'ann' }, { creatorId: 'bob' }],
   });
+  const { nextCursor } = asObject(await asViewer('/api/v1/creators?limit=1'));
+  expect(await asViewer(`/api/v1/creators?limit=1&cursor=${String(nextCursor)}`)).toEqual({
+    creators: [{ creatorId: 'bob', count: 1 }],
+    complete: true,
+  });
   expect(await asViewer('/api/v1/tags?limit=1')).toMatchObject({ tags: [{ tag: 'shared', count: 2 }] });
 });

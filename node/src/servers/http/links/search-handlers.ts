@@ -63,8 +63,8 @@ export function searchHandlers(
         })),
       };
     },
-    listCreators: async ({ limit, ...given }, { options }) =>
-      search.creators({ statuses: listedOf(given).statuses, limit }, options),
+    listCreators: async ({ cursor, limit, ...given }, { options }) =>
+      search.creators({ statuses: listedOf(given).statuses, cursor, limit }, options),
     listTags: async ({ sort, cursor, limit, ...given }, { options }) => {
       const { creatorId, statuses } = listedOf(given);
       return search.tags({ creatorId, statuses, byClicks: sort === 'clicks', cursor, limit }, options);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Normalizes and validates the attributes in a request.
 import { assert } from '@shortlink/common/assert.ts';
+import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import {
   apiNameOf,
@@ -13,6 +14,7 @@ import {
 } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges, LinkAttributes } from '@shortlink/common/link-attributes.ts';
 import { normalizeTemplate, templateProblem, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
+import type { PathOptions } from '@shortlink/common/url-template.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { statusConflict } from '../../shared/result-errors.ts';
 import { checkLinkUrl, checkUrl } from './allowed-urls.ts';
@@ -53,8 +55,26 @@ export function checkAttributes(
   return attributes;
 }
 
+/** A visit looks for these options only on the link that the first segment of its path names. */
+export function pathOptionsProblem(code = '', options: PathOptions = {}): ServiceError | undefined {
+  // An update clears the template with an empty one.
+  if (!options.forwardPath && !options.urlTemplate) return undefined;
+  const { path, domain } = splitCode(code);
+  if (!path.includes('/')) return undefined;
+  const field = options.urlTemplate ? 'urlTemplate' : 'forwardPath';
+  const other = joinCode(path.replaceAll('/', '-'), domain);
+  const message = `${field} has no effect, because the code contains a slash; use a code such as "${other}"`;
+  return new ServiceError('invalid', message, { field });
+}
+
+/** A link that exists, here or in an imported file, may lead to another short URL, and its code may be printed. */
+export function policyForExisting(policy: DestinationPolicy): DestinationPolicy {
+  return policy.ownPath === undefined ? policy : { ...policy, ownPath: { ...policy.ownPath, isRejected: false } };
+}
+
 /** Validates a stored link again, because the policy may have changed. @throws ServiceError invalid */
-export function checkDestinations(link: Link, policy: DestinationPolicy): void {
+export function checkDestinations(link: Link, current: DestinationPolicy): void {
+  const policy = policyForExisting(current);
   checkLinkUrl(link.url, policy);
   withCheckedUrls(link, policy);
 }

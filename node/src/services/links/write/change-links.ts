@@ -14,12 +14,11 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { requestDedup, writeOptionalNumber, writeOptionalText } from '../../shared/idempotency-keys.ts';
 import type { Keyed } from '../../shared/idempotency-keys.ts';
 import { checkLinkUrl } from '../fields/allowed-urls.ts';
-import { checkAttributes, checkValidity } from '../fields/check-attributes.ts';
+import { checkAttributes, checkValidity, pathOptionsProblem } from '../fields/check-attributes.ts';
 import { knownCode } from '../fields/link-codes.ts';
 import { storedExpiry } from '../fields/link-fields.ts';
 import type { CompatibleWrite, OwnerRestriction } from '../fields/link-fields.ts';
 import type { PasswordChange } from '../fields/passwords.ts';
-import { checkCountries } from './country-warnings.ts';
 import type { CreateContext } from './new-links.ts';
 
 export interface LinkChanges extends LinkAttributeChanges, PasswordChange, Pick<CompatibleWrite, 'allowsPastExpiry'> {
@@ -39,7 +38,6 @@ export function updateCommand(
 ): UpdateLink {
   const { expiresAtMs: expiry, disabled, ifRevision } = changes;
   const extension = { attributes: checkAttributes(changes, context.policy.destinations), ifCreator: options.ifCreator };
-  checkCountries(extension.attributes?.rules);
   if (
     changes.url === undefined &&
     extension.attributes === undefined &&
@@ -50,6 +48,8 @@ export function updateCommand(
     throw new ServiceError('invalid', `nothing to change; specify at least one of: ${fields}`);
   }
   const code = knownCode(given);
+  const pathProblem = pathOptionsProblem(code, extension.attributes);
+  if (pathProblem !== undefined) throw pathProblem;
   checkRevision(ifRevision);
   const url = changes.url === undefined ? undefined : checkLinkUrl(changes.url, context.policy.destinations);
   const expiresAtMs = typeof expiry === 'number' ? storedExpiry(expiry, context.clock.nowMs(), changes) : expiry;

@@ -2,14 +2,13 @@
 // Explains why a link that was saved will not do what its author probably intended. These are warnings, because
 // such a link is valid, and may be intended.
 import { splitWarning } from '@shortlink/common/ab-tests.ts';
-import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import { acceptsRemainder } from '@shortlink/common/url-template.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { pathOptionsProblem } from '../fields/check-attributes.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 import { loopWarnings } from '../fields/own-path.ts';
-import { countryWarnings } from './country-warnings.ts';
 import { matchesOneCase } from './path-owners.ts';
+import { ruleWarnings } from './rule-problems.ts';
 
 export interface SavedLink extends Link {
   readonly warnings?: readonly string[];
@@ -23,13 +22,10 @@ const placeholder = /(?:\{|%7B)(?:path|[1-9])(?:\}|%7D)|%s/;
 /** @param isNewCode whether the author has just chosen the code */
 export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false): SavedLink {
   const { code, urlTemplate, rules = [] } = link;
-  const { path, domain } = splitCode(code);
   const warnings: string[] = [];
-  if (acceptsRemainder(link) && path.includes('/')) {
-    const field = urlTemplate === undefined ? 'forwardPath' : 'urlTemplate';
-    const other = joinCode(path.replaceAll('/', '-'), domain);
-    warnings.push(`${field} has no effect, because the code contains a slash; use a code such as "${other}"`);
-  }
+  // Only an imported or older link has this problem. An import keeps it, because its code may be printed.
+  const pathProblem = pathOptionsProblem(code, link);
+  if (pathProblem !== undefined) warnings.push(pathProblem.message);
   const destinations = [link.url, link.expiredUrl ?? '', ...rules.map(({ url }) => url)];
   warnings.push(...loopWarnings(policy.destinations, [...destinations, urlTemplate]));
   const literal = destinations.map((url) => placeholder.exec(url)?.[0]).find((found) => found !== undefined);
@@ -44,7 +40,7 @@ export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false):
     warnings.push('the rules and urlTemplate of an alias bypass the password, limits and statistics of its target');
   const split = link.rules && splitWarning(link.rules);
   if (split !== undefined) warnings.push(split);
-  if (rules.length > 0) warnings.push(...countryWarnings(policy, rules));
+  if (rules.length > 0) warnings.push(...ruleWarnings(policy, rules));
   if (isNewCode && matchesOneCase(policy, code))
     warnings.push('a code with capitals matches only in that spelling; a lower-case code would match in any case');
   return warnings.length === 0 ? link : { ...link, warnings };

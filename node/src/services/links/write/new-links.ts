@@ -22,13 +22,13 @@ import {
 import type { RequestKey } from '../../shared/idempotency-keys.ts';
 import type { AliasDependencies } from '../aliases/affected-aliases.ts';
 import { checkLinkUrl } from '../fields/allowed-urls.ts';
-import { checkAttributes, checkValidity } from '../fields/check-attributes.ts';
+import { checkAttributes, checkValidity, pathOptionsProblem } from '../fields/check-attributes.ts';
 import { checkNewCode } from '../fields/link-codes.ts';
 import { domainNameOf } from '../fields/link-domains.ts';
 import { anonymousCreatorId, checkCodeLength, checkCreatorId, storedExpiry } from '../fields/link-fields.ts';
 import type { LinkPolicy, NewLink } from '../fields/link-fields.ts';
 import { exclusiveOption } from '../reuse/link-identity.ts';
-import { checkCountries } from './country-warnings.ts';
+import { checkRules } from './rule-problems.ts';
 
 export interface CreateContext extends AliasDependencies {
   readonly policy: LinkPolicy;
@@ -57,7 +57,9 @@ export function checkNewLink({ policy, clock, shards }: CreateContext, link: New
   if (creatorId !== undefined) checkCreatorId(creatorId);
   checkValidity({ validFromMs: link.validFromMs, expiresAtMs });
   const attributes = checkAttributes(link, policy.destinations);
-  checkCountries(attributes?.rules);
+  checkRules(attributes?.rules);
+  const pathProblem = pathOptionsProblem(code, attributes);
+  if (pathProblem !== undefined) throw pathProblem;
   const exclusive = link.reuse === true ? exclusiveOption(attributes ?? {}) : undefined;
   if (exclusive !== undefined)
     throw new ServiceError('invalid', `reuse cannot be combined with ${exclusive}`, { field: 'reuse' });

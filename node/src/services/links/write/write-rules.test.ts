@@ -254,17 +254,36 @@ describe('a link whose destination was added to the block list', () => {
 
 it('warns about options and codes that will not work as written', async () => {
   const { links, changes, importLinks } = await withTemplates(['default']);
-  const [slash, capitals] = [/no effect.*"eng-bug"/, /matches only in that spelling/].map((text) => ({
-    warnings: [expect.stringMatching(text)],
-  }));
+  const capitals = { warnings: [expect.stringMatching(/matches only in that spelling/)] };
   expect(await links.create({ url, code: 'eng/bug' }, bob)).not.toHaveProperty('warnings');
-  expect(await links.update('eng/bug', { forwardPath: true }, bob)).toMatchObject({ ...slash });
   expect(await links.create({ url, code: 'OnCall' }, bob)).toMatchObject({ ...capitals });
   expect(await links.create({ url, title: 'Generated' }, bob)).not.toHaveProperty('warnings');
   const { results } = await changes.change([{ type: 'createLink', link: { url, code: 'Menu' } }], bob);
   expect(results).toMatchObject([{ link: capitals }]);
   const [imported] = await importLinks([{ url, code: 'a/b', forwardPath: true }], bob);
   expect(imported).toMatchObject({ status: 'created', message: expect.stringContaining('no effect') });
+  expect(await links.update('a/b', { title: 'Still editable' }, bob)).toHaveProperty('warnings');
+  expect(await links.update('a/b', { forwardPath: false }, bob)).not.toHaveProperty('warnings');
+});
+
+it('rejects a rule that cannot match, unless the link already has it', async () => {
+  const { links, importLinks } = await withTemplates(['default']);
+  const [europe, ios] = [
+    { countries: ['EU'], url },
+    { devices: ['ios'], url },
+  ];
+  await expect(links.create({ url, rules: [ios, ios] }, bob)).rejects.toThrow('rule 2 never matches');
+  await importLinks([{ url, code: 'old', rules: [europe] }], bob);
+  const moved = { ...europe, url: `${url}/new` };
+  expect(await links.update('old', { rules: [moved] }, bob)).toMatchObject({ rules: [moved] });
+  await expect(links.update('old', { rules: [moved, ios, ios] }, bob)).rejects.toThrow('rule 3 never matches');
+});
+
+it.each([{ forwardPath: true }, { urlTemplate: `${url}/{1}` }])('rejects %j on a code with a slash', async (option) => {
+  const { links } = await withTemplates(['default']);
+  await expect(links.create({ url, code: 'eng/bug', ...option }, bob)).rejects.toThrow(/no effect.*"eng-bug"/);
+  await links.create({ url, code: 'eng/bug' }, bob);
+  await expect(links.update('eng/bug', option, bob)).rejects.toThrow(/no effect.*"eng-bug"/);
 });
 
 it.each([

@@ -46,6 +46,7 @@ import type { Alias } from './alias-rules.ts';
 import { checkNotBanned, checkPlacement } from './brand-rules.ts';
 import type { CreateContext } from './new-links.ts';
 import { divertedCodes, matchesOneCase, relatedCodes } from './path-owners.ts';
+import { checkRules, ruleProblems } from './rule-problems.ts';
 
 interface Creation extends Pick<Alias, 'mayPrecedeTarget'> {
   readonly link: {
@@ -175,6 +176,7 @@ export async function checkTransaction(
     return checkUpdates(context, updates, options);
   }
   const attributes = updates.reduce((all, update) => ({ ...all, ...update.attributes }), created.attributes ?? {});
+  checkRules(attributes.rules);
   const url = updates.findLast((update) => update.url !== undefined)?.url ?? created.url;
   const link = { ...created, url, attributes: attributesOf(attributes) };
   const [error] = await creationErrors(context, [{ link, actor: options.actor }], options);
@@ -207,6 +209,7 @@ export async function checkUpdates(
     return;
   }
   const after = updates.reduce(withUpdate, link);
+  checkRules(after.rules, link.rules);
   const getsFallback = link.expiredUrl === undefined && after.expiredUrl !== undefined;
   const endsRemoval = holder.removal === 'expired' && (getsFallback || after.expiresAtMs !== link.expiresAtMs);
   const writer = writerOf(options.actor, link.creatorId);
@@ -293,7 +296,7 @@ function writerOf(actor: Caller | undefined, creatorId = ''): Writer {
 
 function dependsOnLink({ policy }: CreateContext, update: UpdateLink, actor: Caller | undefined): boolean {
   const { code, disabled, expiresAtMs, attributes = {} } = update;
-  if (isAliasUrl(update.url)) return true;
+  if (isAliasUrl(update.url) || ruleProblems(attributes.rules ?? []).length > 0) return true;
   // A client must not change these on an alias of a blocked link.
   if (actor !== undefined && (update.url ?? disabled ?? attributes.rules ?? attributes.urlTemplate) !== undefined)
     return true;

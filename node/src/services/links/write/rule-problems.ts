@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds rules with countries that no visitor can match.
+// Finds rules that no visitor can match.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { ruleConditions } from '@shortlink/common/redirect-rules.ts';
 import type { RedirectRule } from '@shortlink/common/redirect-rules.ts';
@@ -9,14 +9,14 @@ import type { LinkPolicy } from '../fields/link-fields.ts';
 const otherRegions = new Set(['EU', 'EZ', 'QO', 'UN', 'XA', 'XB', 'ZZ']);
 let regionNames: Intl.DisplayNames | undefined;
 
-/** Rejects the rules that a request sets. Links that are stored or imported with such rules keep them. @throws ServiceError */
-export function checkCountries(rules: readonly RedirectRule[] = []): void {
-  const [problem] = countryProblems(rules);
+/** Rejects the rules that a request sets, except for the problems that the link already has. @throws ServiceError */
+export function checkRules(rules: readonly RedirectRule[] = [], stored: readonly RedirectRule[] = []): void {
+  const problem = ruleProblems(rules).find((one) => !ruleProblems(stored).includes(one));
   if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'rules' });
 }
 
-export function countryWarnings(policy: LinkPolicy, rules: readonly RedirectRule[]): readonly string[] {
-  const warnings = countryProblems(rules);
+export function ruleWarnings(policy: LinkPolicy, rules: readonly RedirectRule[]): readonly string[] {
+  const warnings = ruleProblems(rules);
   if (rules.some(({ countries }) => countries !== undefined) && policy.hasCountryDatabase?.() === false)
     warnings.unshift(
       'rules with countries never match until an administrator sets redirect.countryFile, or redirect.countryHeader and redirect.trustedProxies',
@@ -24,11 +24,10 @@ export function countryWarnings(policy: LinkPolicy, rules: readonly RedirectRule
   return warnings;
 }
 
-function countryProblems(rules: readonly RedirectRule[]): string[] {
+export function ruleProblems(rules: readonly RedirectRule[]): string[] {
   const problems: string[] = [];
   for (const [i, rule] of rules.entries()) {
-    if (rule.countries === undefined) continue;
-    const unknown = rule.countries.find((code) => !isCountry(code));
+    const unknown = rule.countries?.find((code) => !isCountry(code));
     if (unknown !== undefined)
       problems.push(`rule ${i + 1}: ${unknown} is not an ISO 3166-1 country code, such as GB or JP`);
     const earlier = rules.slice(0, i).findIndex((other) => covers(other, rule));
