@@ -67,7 +67,10 @@ test.each([
 
 test('a stored link under the path /go can be enabled again', async () => {
   const shards = new FakeShards();
-  await linksWith(underPath, shards).create({ url: 'https://example.org/go/new', code: 'old' }, call);
+  await linksWith(underPath, shards).create(
+    { url: 'https://example.org/go/new', code: 'old' },
+    { ...call, idempotencyKey: 'old' },
+  );
   const links = linksWith(rejecting, shards);
   await links.update('old', { disabled: true }, call);
   expect(await links.update('old', { disabled: false }, call)).toMatchObject({ disabled: false });

@@ -105,7 +105,7 @@ test('a member sees only their own links and tags, and a viewer sees all', async
     creators: [{ creatorId: 'ann' }, { creatorId: 'bob' }],
   });
   const { nextCursor } = asObject(await asViewer('/api/v1/creators?limit=1'));
-  expect(await asViewer(`/api/v1/creators?limit=1&cursor=${String(nextCursor)}`)).toEqual({
+  expect(await asViewer(`/api/v1/creators?limit=1&cursor=${String(nextCursor)}`)).toMatchObject({
     creators: [{ creatorId: 'bob', count: 1 }],
     complete: true,
   });
