@@ -14,7 +14,7 @@ async function server(status = 307, to = '/new'): Promise<string> {
     if (url.startsWith('/old/')) response.writeHead(status, { location: url.replace('/old', to) }).end();
     else void text(request).then((body) => response.end(JSON.stringify([method, url, body, headers.authorization])));
   }).listen(0, '127.0.0.1');
-  onTestFinished(() => void listener.close().closeAllConnections());
+  onTestFinished(() => listener.close().closeAllConnections());
   await once(listener, 'listening');
   return `http://127.0.0.1:${(listener.address() as AddressInfo).port}`;
 }

@@ -14,7 +14,7 @@ async function connectTo(...handlers: readonly ((response: ServerResponse) => vo
   const urls: string[] = [];
   const server = createServer((request, response) => handlers[urls.push(request.url ?? '') - 1]?.(response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   const nodes = [`http://127.0.0.1:${(server.address() as AddressInfo).port}`];
   return { shortlink: connect({ nodes, live: nodes }), urls };
 }
