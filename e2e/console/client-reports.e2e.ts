@@ -87,6 +87,8 @@ test('a report is in the language of its reader, who can switch it, also on pape
   await page.pdf({ format: 'A4', path: '.reports/console/report-japanese.pdf' });
   await page.getByRole('link', { name: /^オーストリア/ }).click();
   await page.getByRole('link', { name: /^モバイル/ }).click();
+  // The unfiltered figures stay until the filtered ones have loaded.
+  await expect.poll(async () => page.getByRole('main').textContent()).not.toContain('Firefox');
   await page.getByRole('slider').press('End');
   // The data has no words, so any other English word is a text that is not translated.
   const words = await page.evaluate<string[]>(`{

@@ -120,7 +120,7 @@ test('each code has the logo of its own domain, in a ZIP file, in another browse
   await field(page, 'Select all').check();
   await press(page, 'Download QR codes');
   // A design that was saved without the option keeps its look.
-  expect(await field(page, 'Use the logo of each link’s domain').isChecked()).toBe(false);
+  await expect.poll(async () => field(page, 'Use the logo of each link’s domain').isChecked()).toBe(false);
   await field(page, 'Use the logo of each link’s domain').check();
   await press(page, 'Share with everyone');
   await capture(page, 'qr-domain-logos', 'This design is shared');
