@@ -81,7 +81,12 @@ it.for(['storage.*', 'apiTokens.*', 'objectStore.*'].flatMap((group) => withWays
   async ([way, group]) => checkOmission(group, way, 0),
 );
 
-it.for(groupsAndSeeds.flatMap(withWays))(
+// `DeleteVolumes` leaves no volumes over which the cluster could be reinstalled.
+const cases = groupsAndSeeds
+  .flatMap(withWays)
+  .filter(([way, group]) => way === 'removed' || group !== 'deletionPolicy');
+
+it.for(cases)(
   'nothing is lost if these fields are %s: spec.%s (seed %i)',
   { tags: ['slow'] },
   async ([way, group, seed]) => checkOmission(group, way, seed),
