@@ -50,10 +50,7 @@ export async function measureHistoryReads(reads: number): Promise<readonly numbe
   while (costsMs.length < reads) {
     await setImmediate();
     const before = process.cpuUsage();
-    const stats = await clicks.stats(
-      { code: link.code, from: { ms: fromMs, isDate: false }, interval: 'day' },
-      options,
-    );
+    const stats = await clicks.stats({ code: link.code, from: { ms: fromMs, isDate: true }, interval: 'day' }, options);
     JSON.stringify(statsJson(stats));
     const { user, system } = process.cpuUsage(before);
     assert(stats.period.clicks === expected, 'the read returns every click');

@@ -53,7 +53,7 @@ function clicksOn(cluster: ReshardingCluster, visited = links) {
   const { chunks } = cluster;
   const tools = { ...cluster.dependencies, timers: cluster.node.context.timers, keepDays: 0, pace: async () => {} };
   const period = periodOf(
-    { interval: 'day', from: { ms: visitMs, isDate: false }, to: { ms: visitMs, isDate: false } },
+    { interval: 'day', from: { ms: visitMs, isDate: true }, to: { ms: visitMs, isDate: true } },
     0,
   );
   const visit = async (): Promise<void> => {

@@ -65,6 +65,6 @@ it('without authentication, no origin is allowed', async () => {
   const request = await start({ origins: ['*', named], authenticator: newAuthenticator(undefined) });
   for (const origin of [named, 'https://b.example', 'http://localhost:3000']) {
     expect(await request('OPTIONS', { origin, ...preflight })).toEqual({ status: 405 });
-    expect(await request('GET', { origin })).toEqual({ status: 404 });
+    expect(await request('GET', { origin })).toEqual({ status: 403 });
   }
 });

@@ -5,6 +5,7 @@ import { dayMs, overviewSeries } from '../click-storage/click-series.ts';
 import { ruleIdOf, ruleName } from '../click-storage/combinations.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { periodOf } from './read/click-period.ts';
+import { LocalDays } from './read/local-days.ts';
 import { sharesOf } from './read/shares.ts';
 import { importVisits } from './record/import-visits.ts';
 import { clickCluster, links, nowMs, options } from './testing/click-cluster.ts';
@@ -82,7 +83,10 @@ test('any query agrees with a plain list of visits, however they were committed 
         if (isFolded) await fold();
       }
       for (const { conditions, scan, selected, daysAgo, days, ...shape } of queries) {
-        const dayAt = (ago: number) => ({ ms: nowMs - ago * dayMs, isDate: false });
+        const dayAt = (ago: number) => ({
+          ms: (new LocalDays(shape.timeZone).dayOf(nowMs) - ago) * dayMs,
+          isDate: true,
+        });
         const period = periodOf({ ...shape, from: dayAt(daysAgo + days), to: dayAt(daysAgo) }, nowMs);
         const series = Array.isArray(selected) ? selected.map(linkSeries) : [overviewSeries(selected)];
         const { stats, previousSeries, bySeries } = await sum(

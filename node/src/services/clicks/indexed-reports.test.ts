@@ -161,8 +161,8 @@ class History {
     return {
       ...this.pick(selections),
       ...this.pick([{}, this.pick(filters)]),
-      from: { ms: toMs - days * dayMs, isDate: false },
-      to: { ms: toMs, isDate: false },
+      from: { ms: toMs - days * dayMs, isDate: true },
+      to: { ms: toMs, isDate: true },
       interval: days === 1 ? 'hour' : 'day',
       timeZone: this.pick(['UTC', 'America/New_York', 'Asia/Kathmandu', 'Pacific/Kiritimati']),
       includePrevious: this.pick([true, false]),

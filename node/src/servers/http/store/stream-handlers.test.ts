@@ -21,7 +21,7 @@ async function start(clusterId?: string) {
 it.each([path, `${path}/1`])('GET %s refreshes the TTL', async (target) => {
   const { request, streams, shards } = await start();
   expect((await request('GET', target)).status).toBe(200);
-  await expect.poll(async () => (await streams.head('a', options))?.usedMs).toBe(shards.nowMs);
+  await expect.poll(async () => (await streams.head('a', options))?.usedMs).toBe(shards.nowMs + 10_000);
 });
 
 it('a read that resumes from a position reports messages that were deleted or were lost in a restore', async () => {
