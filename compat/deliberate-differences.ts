@@ -99,12 +99,6 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     results: { 'import owners.csv': { links: [{ creatorId: 'team:marketing' }] } },
   },
   {
-    step: 'A filtered export includes expired links',
-    histories: [
-      { pattern: /^reads: exportLinks\(root domain \S+\) links/, example: 'createLink; createLink path=sale' },
-    ],
-  },
-  {
     step: 'An import that leaves links out fails',
     results: { 'import visits.json': { first: { exitCode: 2 }, links: [] } },
     histories: [
