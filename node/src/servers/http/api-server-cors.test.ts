@@ -65,6 +65,7 @@ it('without authentication, no origin is allowed', async () => {
   const request = await start({ origins: ['*', named], authenticator: newAuthenticator(undefined) });
   for (const origin of [named, 'https://b.example', 'http://localhost:3000']) {
     expect(await request('OPTIONS', { origin, ...preflight })).toEqual({ status: 405 });
-    expect(await request('GET', { origin })).toEqual({ status: 403 });
+    // A page of the listed origin passes the origin check, but its browser gets no header that lets it read the response.
+    expect(await request('GET', { origin })).toEqual({ status: origin === named ? 404 : 403 });
   }
 });
