@@ -22,6 +22,7 @@ const widest: Readonly<Record<string, object>> = {
   listTrash: { includeRetained: true },
   listAttention: { view: 'all' },
   getClicks: { currentLinks: false, includeImported: true },
+  exportClicks: { currentLinks: false },
 };
 
 const maxExportPages = 100;
