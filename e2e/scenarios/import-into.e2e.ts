@@ -42,7 +42,7 @@ const asFlags = (settings: readonly string[]): string[] => settings.flatMap((one
 
 function importArgs(store: TestStore): string[] {
   const settings = asFlags([...store.set, 'balancing.splitSizeBytes=256KiB']);
-  return ['import', input, '--into', store.url, '--add-domain', 'go.example', ...settings];
+  return ['import', input, '--into', store.url, '--add-domain', 'go.example', '--on-conflict', 'skip', ...settings];
 }
 
 async function rebuild(store: TestStore, nodes: number, ...args: readonly string[]) {

@@ -17,7 +17,7 @@ export interface Build {
 }
 
 const directory = join(root, '.data', 'bench-package');
-const inputs = ['{api,bin,client,common,console,node,proto,tools}/**', 'package.json', 'package-lock.json'];
+const inputs = ['{api,bin,client,common,console,importer,node,proto,tools}/**', 'package.json', 'package-lock.json'];
 let current: Build | undefined;
 
 /**

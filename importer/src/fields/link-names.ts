@@ -40,8 +40,11 @@ export function namesOf(
     warn(`the custom link ${excerpt(word)} was read as an empty cell, and was not kept as a code`);
   const custom = listed
     .filter((text) => !isNull(text))
-    .map((text): LinkName => ({ ...splitShortUrl(text), isCustom: true }));
-  const others = custom.filter((one) => one.code !== main?.code || (one.host ?? host) !== host);
+    .map((text): LinkName => {
+      const name = splitShortUrl(text);
+      return { ...name, host: name.host ?? host, isCustom: true };
+    });
+  const others = custom.filter((one) => one.code !== main?.code || one.host !== host);
   return main === undefined && others.length > 0
     ? others
     : [{ ...(short ?? given), code: main?.code, host }, ...others];

@@ -33,6 +33,8 @@ export type LinkRow =
       readonly link: ImportedLink;
       /** The host of the short URL in the source. */
       readonly host: string | undefined;
+      /** The same array for all links of a source row that has several names. */
+      readonly names?: readonly LinkName[] | undefined;
       /** Whether the first segment of the code could be a host instead. */
       readonly mayStartWithHost?: boolean;
       /** Whether the owner is a creator ID from this product's export, and not a name. */
@@ -94,10 +96,10 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   const { dateOrder, baseUrl, zoneOf } = context;
   const reject = (message: Message): undefined => void problems.push(message);
   const link = linkOf(fields, { name: names[0], dateOrder, zoneOf, baseUrl, isExact, warn, reject });
+  if (problems.length > 0) return [{ line, status: 'invalid', message: problems }];
   // Only a past expiry makes the cluster store the link as expired.
   if (state.isExpired && !isPast(link.expiresAt))
     return [{ line, status: 'skipped', message: 'the link is expired, but has no past expiry' }];
-  if (problems.length > 0) return [{ line, status: 'invalid', message: problems }];
   addCampaign(link, row, warn);
   link.disabled = state.isDisabled || undefined;
   link.blocked = isBlocked || undefined;
@@ -120,6 +122,7 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
     return {
       line,
       host,
+      names: names.length > 1 ? names : undefined,
       mayStartWithHost,
       hasExactOwner: isExact,
       hasOwnerId: row.hasOwnerId,

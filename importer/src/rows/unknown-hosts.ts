@@ -32,19 +32,24 @@ export class UnknownHosts {
   async place(rows: readonly LinkRow[]): Promise<readonly LinkRow[]> {
     const placed = rows.map(this.#inDomain);
     if (this.#options.domain !== undefined) return placed;
-    for (const [i, row] of placed.entries()) {
+    const problems = new Map<object, Problem>();
+    for (const row of placed) {
       if (row.link === undefined || row.host === undefined) continue;
       // An export gives a host only to the links that were not on its default domain.
       const isOwnDomain = row.isOwnExport === true || this.#domains.retiredHosts.has(hostNameOf(row.host));
       if (!isOwnDomain && (this.#isSingleHost ??= await this.#hasSingleHost())) continue;
       if (this.rejected.size < rejectedMax) this.rejected.add(row.host);
-      const message: Problem = {
+      problems.set(row.names ?? row, {
         text: `${row.host} is not a configured domain`,
         remedies: [{ change: 'addDomain' }, { change: 'mergeDomains' }],
-      };
-      placed[i] = { line: row.line, status: 'invalid', message };
+      });
     }
-    return placed;
+    if (problems.size === 0) return placed;
+    // The names of a Bitly row share its click total, so they are rejected together.
+    return placed.map((row) => {
+      const message = row.link && problems.get(row.names ?? row);
+      return message === undefined ? row : { line: row.line, status: 'invalid', message };
+    });
   }
 
   /** Whether all codes for the default domain come from one host. Its own links count as another host. */

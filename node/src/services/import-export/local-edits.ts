@@ -57,11 +57,16 @@ function isLocalExport({ source, updatedAtMs = 0 }: ImportedLink, link: Link): b
   return source?.isExport === true && updatedAtMs <= originalUpdateMs(link);
 }
 
-function isCurrentVersion({ updatedAtMs }: ImportedLink, link: Link): boolean {
+function isCurrentVersion(given: ImportedLink, link: Link): boolean {
+  const { updatedAtMs, source } = given;
   const wasEdited = wasImported(link) ? link.importMark === importMarks.edited : link.revision !== link.createRevision;
   // While the clock is behind a link's creation time, all of its versions have that time.
   if (wasEdited && link.updatedAtMs === link.createdAtMs) return false;
-  return updatedAtMs === originalUpdateMs(link);
+  if (updatedAtMs === originalUpdateMs(link)) return true;
+  // A rounded time could belong to either of two versions, so it identifies only a link that has a single one.
+  const isOnlyVersion = link.revision === link.createRevision && hasSameCreation(given, link) === true;
+  if (!isOnlyVersion || source?.isExport !== true || updatedAtMs === undefined) return false;
+  return isRoundedFrom(updatedAtMs, originalUpdateMs(link));
 }
 
 /** Returns undefined if the row has no creation time, or is from another product and the link was imported without one. */
@@ -69,7 +74,11 @@ export function hasSameCreation({ createdAtMs, source }: ImportedLink, link: Lin
   if (createdAtMs === undefined) return undefined;
   const originalMs = originalCreationMs(link);
   if (source?.isExport !== true && originalMs === link.createdAtMs) return undefined;
-  return Math.abs(createdAtMs - originalMs) < (precisionsMs.find((unitMs) => createdAtMs % unitMs === 0) ?? 1);
+  return isRoundedFrom(createdAtMs, originalMs);
+}
+
+function isRoundedFrom(givenMs: number, exactMs: number): boolean {
+  return Math.abs(givenMs - exactMs) < (precisionsMs.find((unitMs) => givenMs % unitMs === 0) ?? 1);
 }
 
 function timeText(timeMs: number): string {

@@ -227,6 +227,33 @@ test('the custom link of a Bitly row gets its clicks, also from a code that had 
   expect([await total('3abc'), await total('launch')]).toEqual([0, 1520]);
 });
 
+test('a custom link without a host is on the host of its row', async () => {
+  const { importText, get } = await startWith();
+  expect((await importText(`Bitlink,Custom Link,Long URL\nbit.ly/3abc,launch,${url}`)).exitCode).toBe(0);
+  expect(await Promise.all(['3abc', 'launch'].map(get))).toMatchObject([{ status: 200 }, { status: 200 }]);
+});
+
+test('a row with a rejected host creates none of its codes, so that its total is counted once', async () => {
+  const { importText, get } = await startWith();
+  const file = `Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,brand.example/launch,${url},1520\nother.example/a,,${url},1`;
+  expect((await importText(file, '--add-domain=brand.example')).exitCode).toBe(2);
+  expect((await get('launch@brand.example')).status).toBe(404);
+});
+
+test('an expired row with an ambiguous date is invalid', async () => {
+  const { importText } = await startWith();
+  expect((await importText(`code,url,status,expires_at\nflyer,${url},expired,03/04/2024\n`)).exitCode).toBe(2);
+});
+
+test('an edited export applies after a spreadsheet has rounded its times', async () => {
+  const { shards, run, exported, importText, get } = await startWith();
+  shards.nowMs = Math.ceil(shards.nowMs / 1000) * 1000 + 300;
+  await run(`link create ${url}typo --code a`);
+  const file = (await exported('csv')).replace('typo', 'fixed').replaceAll(/\.\d{3}Z/g, 'Z');
+  expect((await importText(file, update)).exitCode).toBe(0);
+  expect(await get('a')).toMatchObject({ body: { url: `${url}fixed` } });
+});
+
 test('an update takes the totals of an unknown table only from a named column', async () => {
   const { importText, total } = await startWith();
   const file = (clicks: number): string => `code,url,title,clicks\na,${url},A,${clicks}\n`;
