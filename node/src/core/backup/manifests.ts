@@ -131,6 +131,8 @@ export interface BackupManifest extends DocumentHeader {
   readonly jobId: number;
   /** The backup has every write that was acknowledged before this time. */
   readonly startedAtMs: number;
+  /** The cluster's `backup.keepMs`. If it is absent, only that cluster expires the backup. */
+  readonly keepMs?: number | undefined;
   /** Higher than that of every backup that the store contained. Like `follows`, it may be absent. */
   readonly sequence?: number | undefined;
   /** Identifies earlier backups of the cluster, which are known to be older even if their manifests become damaged. */

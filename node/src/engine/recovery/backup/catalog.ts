@@ -15,7 +15,7 @@ import { ObjectMissingError } from '../../cold/object-store/object-source.ts';
 import { readDocumentOrError, rejectionOrThrow } from './damage.ts';
 
 export interface Catalog {
-  readonly backups: readonly (BackupEntry & Pick<ListedBackup, 'modifiedMs'>)[];
+  readonly backups: readonly (BackupEntry & Pick<ListedBackup, 'modifiedMs'> & Pick<BackupManifest, 'keepMs'>)[];
   readonly damaged: readonly (DamagedObject & Pick<ListedBackup, 'modifiedMs'>)[];
 }
 
@@ -77,7 +77,7 @@ export async function readCatalog(store: BackupStore, known?: Catalog): Promise<
       continue;
     }
     const manifest = await readBackupManifest(store, name).catch(rejectionOrThrow);
-    if (!(manifest instanceof Error)) backups.push({ ...entryOf(manifest), modifiedMs });
+    if (!(manifest instanceof Error)) backups.push({ ...entryOf(manifest), keepMs: manifest.keepMs, modifiedMs });
     else if (!(manifest instanceof ObjectMissingError)) damaged.push({ name, modifiedMs, problem: manifest.message });
   }
   return { backups, damaged };

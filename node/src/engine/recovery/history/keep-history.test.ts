@@ -204,6 +204,8 @@ it('an interrupted command does not replace the saved history with what remains 
   const kept = await keep(chunks);
   const cluster = defined(kept.state === 'kept' ? kept.savedCluster : undefined, 'the saved history');
   expect(await restoredValues(bucket, { cluster })).toEqual(['shared', 'other']);
+  const beside = { ...rebuildContext(bucket, chunks.cluster.nowMs), sleep: async () => runFor(chunks) };
+  await expect(rebuildInMemory(beside, 1, { cluster })).rejects.toThrow('is still running');
   // A real restore needs no --again, and supersedes the history that was kept by mistake.
   const { report } = await rebuildInMemory(rebuildContext(bucket, chunks.cluster.nowMs), 1, { cluster });
   expect(report.superseded).toEqual([nodeOf(chunks).engine.volume.clusterId]);

@@ -165,10 +165,19 @@ export async function needsAgain(store: BackupStore, clusterId: ClusterId): Prom
 }
 
 /** @throws RebuildError */
-async function assertStopped(context: RebuildContext, clusterId: ClusterId): Promise<void> {
+async function assertStopped(
+  context: RebuildContext,
+  clusterId: ClusterId,
+  seen: readonly ClusterId[] = [],
+): Promise<void> {
+  const name = supersededName(clusterId);
+  const marker = await readDocumentOrError(context.from, { kind: 'superseded', clusterId, name });
+  // Restoring a saved or replaced history takes over from the cluster that displaced it.
+  const isDisplaced = !(marker instanceof Error) && marker.wasNotRestored === true && !seen.includes(marker.by);
+  if (isDisplaced) return assertStopped(context, marker.by, [...seen, clusterId]);
   // A superseded or salvaged cluster has already given up its objects.
-  for (const name of [supersededName(clusterId), markerName(clusterId)])
-    if ((await context.from.objects.head(name, { timeoutMs: listTimeoutMs })) !== undefined) return;
+  if (!(marker instanceof ObjectMissingError)) return;
+  if ((await context.from.objects.head(markerName(clusterId), { timeoutMs: listTimeoutMs })) !== undefined) return;
   if (!(await isRunning(context, clusterId))) return;
   throw new SourceRunningError(
     (names) =>

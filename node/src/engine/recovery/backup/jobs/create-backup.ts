@@ -9,6 +9,7 @@ import { isDoubtful } from '../../../../core/backup/backup-evidence.ts';
 import type { InspectedState } from '../../../../core/backup/backup-evidence.ts';
 import { entryOf, isInHistory } from '../../../../core/backup/backup-heads.ts';
 import { readProbeName } from '../../../../core/backup/backup-names.ts';
+import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { documentVersion } from '../../../../core/backup/manifests.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
 import { isFuture } from '../../../../core/cluster/retention-hold.ts';
@@ -32,11 +33,12 @@ const call = { timeoutMs: 20_000 };
  * Returns whether the backup replaces a doubtful one.
  * @throws BackupError, ObjectStoreError, SupersededError, ServiceError
  */
-export async function createBackup(run: JobRun): Promise<{ readonly isReplacement: boolean }> {
+export async function createBackup(run: JobRun, policy: BackupPolicy): Promise<{ readonly isReplacement: boolean }> {
   const { clusterId, job, target } = run;
   const saved = await run.save();
   const before = { ...saved, inspection: saved.last && (await inspectBackup(target, saved.last)) };
-  if ((await readBackupManifest(target, job.backup)) instanceof ObjectMissingError) await copyAndPublish(run, before);
+  if ((await readBackupManifest(target, job.backup)) instanceof ObjectMissingError)
+    await copyAndPublish(run, before, policy);
   // If the manifest was just published, this read also verifies that it was stored correctly.
   const manifest = await readBackupManifest(target, job.backup);
   if (manifest instanceof Error)
@@ -63,7 +65,7 @@ export async function createBackup(run: JobRun): Promise<{ readonly isReplacemen
   return { isReplacement };
 }
 
-async function copyAndPublish(run: JobRun, before: InspectedState): Promise<void> {
+async function copyAndPublish(run: JobRun, before: InspectedState, { keepMs }: BackupPolicy): Promise<void> {
   const { context, clusterId, job } = run;
   const startedAtMs = context.clock.nowMs();
   const { map, shards } = await backupSource(run);
@@ -80,6 +82,7 @@ async function copyAndPublish(run: JobRun, before: InspectedState): Promise<void
     name: job.backup,
     jobId: job.id,
     startedAtMs,
+    keepMs,
     map,
     shards: shards.map((shard) => asBackedUp(shard, clusterId)),
     copiedBytes,

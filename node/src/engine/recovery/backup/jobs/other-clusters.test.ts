@@ -37,7 +37,7 @@ it.each([
 ])(
   'replaces and expires the backups of a superseded cluster only if it has stopped: one that %s',
   async (_, objects, kept) => {
-    const [own, other] = [await start(1, { keepMs: 60_000 }), await start(2)];
+    const [own, other] = [await start(1, { keepMs: 60_000 }), await start(2, { keepMs: 60_000 })];
     await putKey(other.chunks, 0, 'early');
     await other.run('create', 'early');
     if (objects === 'outdated') copyObjects(other.chunks.bucket, own.chunks.bucket);
@@ -60,6 +60,18 @@ it.each([
     expect(latest).toMatch(objects === 'current' ? /^own$/ : /2 clusters have backups here/);
   },
 );
+
+it('the backups of a replaced cluster are kept for that cluster’s own retention, if it is longer', async () => {
+  const [own, other] = [await start(1, { keepMs: 60_000 }), await start(2)];
+  for (const name of ['early', 'late']) await other.run('create', name);
+  copyObjects(other.chunks.bucket, own.chunks.bucket);
+  copyObjects(other.bucket, own.bucket, own.chunks.cluster.nowMs - 86_400_000);
+  const marker = { kind: 'superseded', version: documentVersion, by: own.clusterId, atMs: 0 } as const;
+  const { clusterId } = other;
+  await putDocument(storeOf(own.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
+  await own.run('create', 'own');
+  expect(await own.names()).toEqual(['own', 'late', 'early']);
+});
 
 /** The rehearsal is a restore without `--copy`, which has made its first backup in production's backup store. */
 async function rehearse(policy: Partial<BackupPolicy> = {}) {

@@ -18,6 +18,7 @@ import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import { listObjects } from '../../../cold/object-store/documents.ts';
 import { StoreClock } from '../../../cold/object-store/store-clock.ts';
 import { backupsIn, readBackupManifest, readCatalog } from '../catalog.ts';
+import type { Catalog } from '../catalog.ts';
 import { rejectionOrThrow } from '../damage.ts';
 import { expiringOfReplaced } from './abandoned-backups.ts';
 import { BackupError } from './backup-ports.ts';
@@ -74,10 +75,13 @@ export async function pruneBackups(run: JobRun, { keepMs }: BackupPolicy): Promi
   // Deleting the backup of an overtaken verification would make it report missing objects.
   const isAwaited = (name: string): boolean =>
     pendingJobs(saved).some(({ id, kind, backup }) => id < run.job.id && kind === 'verify' && backup === name);
-  const replaced = expiringOfReplaced(clusterId, (await readCatalog(target)).backups);
+  const { backups } = await readCatalog(target);
+  const replaced = withPlausibleTimes(expiringOfReplaced(clusterId, backups), nowMs).filter(
+    (one) => retentionOf(one.clusterId, backups) <= Math.max(keepMs, confirmedMs - one.modifiedMs),
+  );
   // A cluster that wrote no sequence could not hold its retention after a downtime, and only its backups allow a return to
   // its release. They therefore outlast the first backup after the upgrade.
-  const candidates = older.at(-1)?.hasSequence === false ? [] : [...withPlausibleTimes(replaced, nowMs), ...older];
+  const candidates = older.at(-1)?.hasSequence === false ? [] : [...replaced, ...older];
   const due = candidates.filter(({ name, modifiedMs }) => confirmedMs - modifiedMs >= keepMs && !isAwaited(name));
   const expired = due.length > 0 && (await mayExpire(run, saved)) ? due : [];
   for (const { name } of expired) {
@@ -107,6 +111,12 @@ export async function pruneBackups(run: JobRun, { keepMs }: BackupPolicy): Promi
   });
   const stale = { prefix: clusterPrefix(clusterId), startedBeforeMs: Math.max(0, nowMs - staleUploadMs) };
   await target.objects.abortUploads(stale, { timeoutMs });
+}
+
+/** A restored cluster does not inherit `backup.keepMs`, so its own value must not shorten that of the cluster it replaced. */
+function retentionOf(clusterId: ClusterId, backups: Catalog['backups']): number {
+  const own = backups.filter((one) => one.clusterId === clusterId);
+  return own.toSorted(comparePositions).at(-1)?.keepMs ?? Infinity;
 }
 
 /** Returns this history's readable backups, oldest first. */
