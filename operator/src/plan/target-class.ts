@@ -31,10 +31,12 @@ export function keptClass(
   // A class that no volume has may be mistyped.
   const classes = new Set(claims.filter(({ hadVolume }) => hadVolume).map(({ storageClass }) => storageClass));
   const template = statefulSet?.claimClass;
-  if (statefulSet !== undefined && (template === undefined || classes.has(template))) return template;
+  const unlessDeleted = (name: string): string | undefined =>
+    storageClasses.length === 0 || storageClasses.includes(name) ? name : undefined;
+  if (statefulSet !== undefined && (template === undefined || classes.has(template)))
+    return template && unlessDeleted(template);
   const [name, other] = classes;
-  if (name === undefined || name === defaultStorageClass || other !== undefined) return undefined;
-  return storageClasses.length === 0 || storageClasses.includes(name) ? name : undefined;
+  return name === undefined || name === defaultStorageClass || other !== undefined ? undefined : unlessDeleted(name);
 }
 
 function isMoving({ targetClass, storageClass }: ClaimState): boolean {

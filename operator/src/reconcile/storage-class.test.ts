@@ -76,6 +76,15 @@ describe('a change of the storage class', { tags: ['integration'] }, () => {
     await expectClass(scene, 'standard');
   });
 
+  it('gives new volumes the default class if the class of the existing ones is deleted', async () => {
+    const scene = await change(3);
+    await scene.kubectl.delete(storageClasses, { namespace: undefined, name: 'fast' }, {}, never);
+    await scene.want({ storage: { size: '1Gi' }, replicas: 4 });
+    await scene.settle();
+    const all: readonly ClaimObject[] = scene.double.core.list(claims);
+    expect(all.map(({ spec }) => spec?.storageClassName)).toEqual(['fast', 'fast', 'fast', 'standard']);
+  });
+
   it('is rejected without a restart if the class does not exist, and can be corrected during a suspension', async () => {
     const scene = await formed();
     const uids = scene.uids(pods);

@@ -232,6 +232,10 @@ describe('user-provided certificates', () => {
     await scene.want({ tls: { ...tls, secretRef: { name: 'other' } } });
     await scene.rounds(15);
     expect(scene.uids(pods)).toEqual(uids);
+    // An evicted pod must return with the certificate that works.
+    expect(
+      JSON.stringify(await scene.kubectl.get(resources.statefulSet, { namespace: 'default', name: 'links' }, never)),
+    ).not.toContain('"secretName":"other"');
     expect((await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Degraded')).toMatchObject({
       reason: 'Refused',
       message: expect.stringContaining('*.links-nodes.default.svc'),
