@@ -79,7 +79,9 @@ describe('node options', () => {
       const fallback =
         toOptionValue(spec, nodeDefaults[path] ?? schema.default) ?? (spec.default === '' ? '' : undefined);
       // The operator omits default values, so a size that is derived from the memory limit may keep its released default.
-      if (spec.derived?.includes('node.memoryBytes') !== true) expect(fallback).toEqual(spec.default);
+      // A stored `keepExpiredDays: 0` must stay in the pods' options, which it would not as the field's default.
+      if (name === 'links.keepExpiredDays') expect([fallback, spec.default]).toEqual([undefined, 0]);
+      else if (spec.derived?.includes('node.memoryBytes') !== true) expect(fallback).toEqual(spec.default);
       switch (spec.kind) {
         case 'int':
         case 'durationMs':

@@ -74,7 +74,7 @@ it('reading a value refreshes the TTL of its stream', async () => {
   shards.nowMs += 50_000;
   await valueOf(1n);
   const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
-  await expect.poll(async () => (await streams.head('s', options))?.usedMs).toBe(shards.nowMs);
+  await expect.poll(async () => (await streams.head('s', options))?.usedMs).toBe(shards.nowMs + 10_000);
 });
 
 it('a message of any size is written and read in pieces', async () => {

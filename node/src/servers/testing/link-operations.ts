@@ -182,7 +182,7 @@ export const linkOperations: readonly LinkOperation[] = [
   http('change', 'write', async (api, { code }) => api.change({ body: [{ updateLink: { code, url } }] })),
   http('change', 'write', async (api, { code }) => api.change({ body: [{ deleteLink: { code } }] })),
   http('restoreLink', 'write', async (api, { code }) => api.restoreLink({ body: { code } })),
-  http('listAttention', 'read', async (api) => api.listAttention({ limit: 200 })),
+  http('listAttention', 'read', async (api) => api.listAttention({ view: 'all', limit: 200 })),
   http('reportLinkChecks', 'write', async (api, { code }) => {
     const { skipped } = await api.reportLinkChecks({ body: { links: [{ code, deadUrls: [url] }] } });
     return skipped === 0;

@@ -280,6 +280,6 @@ it('applies a new retention to existing buckets, and keeps the totals', async ()
 it('without a cluster map, series operations are unavailable', async () => {
   vi.spyOn(shards, 'map').mockReturnValue(undefined);
   for (const call of [add('a'), total('a'), series.setRetention('a', 1, options)].map(async (one) => one.catch(String)))
-    expect(await call).toContain('not formed');
+    expect(await call).toContain('not ready');
   expect(writes()).toEqual([]);
 });
