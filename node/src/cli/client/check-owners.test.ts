@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -51,6 +51,17 @@ test.each([
   expect((await run(`${line} markting`)).err.match(/"\S+" matches no person/g)).toEqual([
     '"markting" matches no person',
   ]);
+});
+
+test.each(['export', 'link export-clicks'])('%s keeps its file if the team does not exist', async (command) => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-owners-'));
+  const path = join(directory.path, 'links.csv');
+  writeFileSync(path, 'earlier');
+  expect(await run(`${command} --out ${path} --creator-id team:nobody`)).toMatchObject({ exitCode: 2 });
+  expect(readFileSync(path, 'utf8')).toBe('earlier');
+  await api.links.create({ url, creatorId: 'team:former' }, options);
+  for (const owner of ['team:sales', 'team:former', 'unused-app'])
+    expect(await run(`${command} --out ${path} --creator-id ${owner}`)).toMatchObject({ exitCode: 0 });
 });
 
 test.each(['--dry-run', '--move-reports'])(

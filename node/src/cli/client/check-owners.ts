@@ -12,6 +12,8 @@ interface OwnerCheck {
   readonly kinds?: readonly OwnerKind[];
   /** Accepts an unknown creator ID, unless it resembles a known owner or has the prefix of a team or user. */
   readonly mayBeNew?: boolean;
+  /** Rejects a team or user that matches nobody and owns no link, because the command would replace a file. */
+  readonly mustExist?: boolean;
   /** Events identify an API key by its name, not by its creator ID. */
   readonly isActor?: boolean;
   /** The command prints the warnings of its response, in which the node reports a person's address. */
@@ -25,23 +27,27 @@ export async function checkOwners(
   api: Api,
   io: Io,
   owners: readonly (string | undefined)[],
-  { kinds, mayBeNew = false, isActor = false, printsWarnings = false }: OwnerCheck = {},
+  { kinds, mayBeNew = false, mustExist = false, isActor = false, printsWarnings = false }: OwnerCheck = {},
 ): Promise<void> {
   const texts = new Set(owners.flatMap((text) => text || []));
   if (texts.size === 0) return;
+  let rejection: string | undefined;
   try {
     const client = clientOf({ ...api, timeoutMs: Math.min(api.timeoutMs, timeoutMaxMs) });
     for (const { name, known, candidates, problem } of await new OwnerResolver(client, kinds).resolve(
       [...texts],
       'none',
     )) {
-      if (mayBeNew && !known && !/^(?:team|user|person):/.test(name)) continue;
+      const isFreeForm = !/^(?:team|user|person):/.test(name);
+      if (mayBeNew && !known && isFreeForm) continue;
       if (isActor && candidates.some(({ keyName }) => keyName === name)) continue;
       if (printsWarnings && candidates.some(({ email }) => email?.toLowerCase() === name.toLowerCase())) continue;
-      if (problem !== undefined) printWarnings(io, { warnings: [problem] });
+      if (mustExist && !known && !isFreeForm) rejection ??= problem;
+      else if (problem !== undefined) printWarnings(io, { warnings: [problem] });
     }
   } catch (error) {
     // The command's own requests report an outage or a rejected token.
     if (!(error instanceof CliError)) throw error;
   }
+  if (rejection !== undefined) throw new CliError('usage', rejection);
 }
