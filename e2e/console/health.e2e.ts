@@ -22,7 +22,7 @@ test('the console shows held clicks and a superseded cluster, and no longer call
   await expectText(page, 'a node’s disk is nearly full');
   const { clusterId } = await site.api.getCluster();
   writeFileSync(join(store, supersededName(defined(clusterId ?? undefined, 'the cluster ID'))), 'a damaged marker');
-  await expectText(page, 'Another cluster was restored from this cluster’s objects.');
+  await expectText(page, 'Another cluster was restored from this cluster’s objects, so this one rejects writes.');
   expect(await page.getByText('Healthy.').count()).toBe(0);
   await expectAccessible(page);
 

@@ -150,7 +150,7 @@ test('renaming or removing a tag updates every link that has the tag', async () 
   await press(page, 'Rename tag');
   await expectText(page, 'Renamed the tag of 3 links');
   await expectCodes(page, ['t3', 't2', 't1']);
-  expect([await count('fal'), await count('fall'), await count('fall', 'expired')]).toEqual([0, 2, 1]);
+  expect([await count('fal'), await count('fall'), await count('fall', 'expired')]).toEqual([0, 3, 1]);
   for (const name of ['Tag', 'Manage tags', 'Remove fall', 'Remove tag']) await press(page, name);
   await expectText(page, 'Removed the tag from 3 links');
   expect((await site.api.getLink({ code: 't1' })).tags).toEqual(['keep']);

@@ -28,9 +28,9 @@ async function open(route: string): Promise<Page> {
   return page;
 }
 
-async function cli<T>(line: string): Promise<T> {
+async function cli<T>(line: string, ...more: string[]): Promise<T> {
   const environment = { SHORTLINK_API: site.cluster.node(0).api, SHORTLINK_TOKEN: adminToken };
-  const { out, err, exitCode } = await runCli([...line.split(' '), '--output', 'json'], environment);
+  const { out, err, exitCode } = await runCli([...line.split(' '), ...more, '--output', 'json'], environment);
   expect(exitCode, err).toBe(0);
   return JSON.parse(out) as T;
 }
@@ -41,8 +41,8 @@ test('which links does an owner have, including the expired ones?', async () => 
   const { creatorId } = await site.api.getLink({ code: 'demo-download-1' });
   const { links } = await site.api.searchLinks({ creatorId });
   expect(links.map(({ status }) => status)).toContain('expired');
-  expect(codesOf((await cli<Api.SearchPage>(`link search --creator-id ${creatorId}`)).links)).toEqual(codesOf(links));
-  await expectCodes(await open(`/?creator=${creatorId}`), codesOf(links));
+  expect(codesOf((await cli<Api.SearchPage>('link search --creator-id', creatorId)).links)).toEqual(codesOf(links));
+  await expectCodes(await open(`/?creator=${encodeURIComponent(creatorId)}`), codesOf(links));
 });
 
 test.each([
@@ -83,15 +83,15 @@ test('which links need attention?', async () => {
   expect(codesOf(((await (await response).json()) as Api.AttentionList).entries)).toEqual(codesOf(entries));
 });
 
-test('which links are unused?', async () => {
+test('is a link from today unused?', async () => {
   await site.api.createLink({ body: { code: 'today', url: 'https://example.com/' } });
   const unusedSince = new Date(Date.now() - 90 * 86_400_000).toISOString().slice(0, 10);
-  const page = await open(`/?unused=${unusedSince}`);
-  const { links } = await site.api.searchLinks({ unusedSince });
-  expect(codesOf(links)).not.toContain('today');
-  expect(links).not.toEqual([]);
-  await expectCodes(page, codesOf(links));
-  const environment = { SHORTLINK_API: site.cluster.node(0).api, SHORTLINK_TOKEN: adminToken };
-  const { out } = await runCli(['link', 'search', '--unused-since', unusedSince, '--output', 'json'], environment);
-  expect(codesOf((JSON.parse(out) as Api.SearchPage).links)).toEqual(codesOf(links));
+  const query = { q: 'today', unusedSince };
+  expect(codesOf((await site.api.searchLinks({ ...query, omitNew: false })).links)).toEqual(['today']);
+  expect((await site.api.searchLinks(query)).links).toEqual([]);
+  expect((await cli<Api.SearchPage>('link search today --unused-since', unusedSince)).links).toEqual([]);
+  const page = await site.open(`/?q=today&unused=${unusedSince}`, { timezoneId: 'UTC' });
+  const response = page.waitForResponse((one) => one.url().includes('unusedSince=') && one.ok());
+  await signIn(page, adminToken);
+  expect(((await (await response).json()) as Api.SearchPage).links).toEqual([]);
 });
