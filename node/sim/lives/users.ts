@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { recordKinds, recordSuffix } from '../../src/core/statemachine/rows/record-row.ts';
-import { Sessions } from '../../src/services/access/sessions.ts';
 import { StoredClicks } from '../../src/services/click-storage/stored-clicks.ts';
 import { newClickReader } from '../../src/services/clicks/query/click-reader.ts';
 import { EventService } from '../../src/services/events/events.ts';
 import { newRedirectService } from '../../src/services/links/visit/redirect.ts';
+import { Sessions } from '../../src/services/people/sessions.ts';
 import { linearizable } from '../../src/services/shared/dependencies.ts';
 import { linkSeries } from '../../src/services/shared/link-series.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The requests that the access services reject, including those that only concurrent changes can cause.
 import { describe, expect, test, vi } from 'vitest';
-import { belongingsOf } from '../services/access/directory.ts';
-import { holderFieldsOf, predecessorIdsAt, requirePerson } from '../services/access/people.ts';
-import { profileOf } from '../services/access/profiles.ts';
-import { signIn } from '../services/access/provider-sign-in.ts';
-import { enableUser, storeIfPossible, storePerson } from '../services/access/user-lifecycle.ts';
-import { indexKeysOf, tombstone } from '../services/access/user-record.ts';
+import { belongingsOf } from '../services/people/directory.ts';
+import { holderFieldsOf, predecessorIdsAt, requirePerson } from '../services/people/people.ts';
+import { profileOf } from '../services/people/profiles.ts';
+import { signIn } from '../services/people/provider-sign-in.ts';
+import { enableUser, storeIfPossible, storePerson } from '../services/people/user-lifecycle.ts';
+import { indexKeysOf, tombstone } from '../services/people/user-record.ts';
 import { principalOfApiKey } from './auth/roles.ts';
 import { actingFor } from './auth/team-principals.ts';
 import { fakeServices, userPolicy } from './testing/api-fixture.ts';

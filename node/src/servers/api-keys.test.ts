@@ -10,8 +10,8 @@ import { ServerReflection, ServerReflectionRequestSchema } from '@shortlink/prot
 import { WatchRequestSchema, WatchService } from '@shortlink/proto/watch.ts';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { SystemRandom } from '../adapters/system/system-random.ts';
-import { ApiKeys } from '../services/access/api-keys.ts';
-import { graceMs } from '../services/access/record-cache.ts';
+import { ApiKeys } from '../services/people/api-keys.ts';
+import { graceMs } from '../services/people/record-cache.ts';
 import { fakeDependencies } from '../services/testing/fake-shards.ts';
 import { collectResponses, startGrpc, withToken } from './grpc/testing/grpc-fixture.ts';
 import { startLive } from './live/testing/live-fixture.ts';

@@ -13,7 +13,7 @@ import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { teamNameOf, teamPrefix } from '@shortlink/common/team-names.ts';
-import { freshMs } from '../../services/access/record-cache.ts';
+import { freshMs } from '../../services/people/record-cache.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import {
   callerOf,

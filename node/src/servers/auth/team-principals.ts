@@ -3,8 +3,8 @@
 // of their own. Everything that filters by creator therefore works for teams unchanged.
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { teamPrefix } from '@shortlink/common/team-names.ts';
-import { isMember } from '../../services/access/teams.ts';
-import type { Member, Team, Teams } from '../../services/access/teams.ts';
+import { isMember } from '../../services/people/teams.ts';
+import type { Member, Team, Teams } from '../../services/people/teams.ts';
 import type { Principal } from './principals.ts';
 
 /** Returns undefined for a principal that belongs to no team. A signed token has only the grants that it names. */

@@ -2,9 +2,9 @@
 // The principals of users. Their sessions and personal keys have the role that the user has now.
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
-import type { ApiKey } from '../../services/access/api-keys.ts';
-import type { Teams } from '../../services/access/teams.ts';
-import type { User, Users } from '../../services/access/users.ts';
+import type { ApiKey } from '../../services/people/api-keys.ts';
+import type { Teams } from '../../services/people/teams.ts';
+import type { User, Users } from '../../services/people/users.ts';
 import type { Principal } from './principals.ts';
 import { principalOfApiKey } from './roles.ts';
 import { actingFor } from './team-principals.ts';

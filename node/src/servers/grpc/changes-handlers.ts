@@ -19,7 +19,7 @@ import {
 } from '@shortlink/proto/streams.ts';
 import type { Change, ChangeResult, ChangeService } from '../../services/changes/changes.ts';
 import type { ShortUrls } from '../../services/domains/short-urls.ts';
-import type { Owners } from '../../services/owners/owners.ts';
+import type { Owners } from '../../services/people/owners.ts';
 import type { GrpcContext } from './call-context.ts';
 import { changesOf, linkMessage, newLinkOf } from './link-message.ts';
 import { batchResolver } from './named-owners.ts';

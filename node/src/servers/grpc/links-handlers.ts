@@ -37,7 +37,7 @@ import type { LinksService } from '../../services/links/links.ts';
 import { pageMaxBytes } from '../../services/links/response-size.ts';
 import type { CreateOutcome, CreateRequest } from '../../services/links/write/create-request.ts';
 import { checkRoutingHint } from '../../services/links/write/routing-hint.ts';
-import type { Owners } from '../../services/owners/owners.ts';
+import type { Owners } from '../../services/people/owners.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';

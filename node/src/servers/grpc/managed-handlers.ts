@@ -11,10 +11,10 @@ import {
   UpdateKeyResponseSchema,
 } from '@shortlink/proto/managed.ts';
 import type { Key, KeySettings } from '@shortlink/proto/managed.ts';
-import type { ApiKey } from '../../services/access/api-keys.ts';
-import type { ManagedKeys, ManagedKeySettings } from '../../services/access/managed-keys.ts';
 import type { DomainService } from '../../services/domains/domains.ts';
-import type { Owners } from '../../services/owners/owners.ts';
+import type { ApiKey } from '../../services/people/api-keys.ts';
+import type { ManagedKeys, ManagedKeySettings } from '../../services/people/managed-keys.ts';
+import type { Owners } from '../../services/people/owners.ts';
 import { authenticationDisabled } from '../auth/authorization.ts';
 import { describeDomain, describeKey } from '../shared/describe-change.ts';
 import { describedUnary } from './audited-calls.ts';

@@ -3,10 +3,10 @@
 // own text by then, so this applies only to clients that may read all links.
 import { defined } from '@shortlink/common/assert.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { isPersonName, literalWarning, namesPerson } from '../../services/access/person-names.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinksService } from '../../services/links/links.ts';
-import type { Owners } from '../../services/owners/owners.ts';
+import type { Owners } from '../../services/people/owners.ts';
+import { isPersonName, literalWarning, namesPerson } from '../../services/people/person-names.ts';
 import type { WriteOptions } from '../../services/shared/dependencies.ts';
 import { asServiceError } from '../../services/shared/result-errors.ts';
 

@@ -5,10 +5,10 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
-import { signIn } from '../../services/access/provider-sign-in.ts';
-import { freshMs } from '../../services/access/record-cache.ts';
-import { ScimUsers } from '../../services/access/scim-users.ts';
-import { Users } from '../../services/access/users.ts';
+import { signIn } from '../../services/people/provider-sign-in.ts';
+import { freshMs } from '../../services/people/record-cache.ts';
+import { ScimUsers } from '../../services/people/scim-users.ts';
+import { Users } from '../../services/people/users.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, startApi, userPolicy } from '../testing/api-fixture.ts';
 import type { ApiFixture, RequestOptions } from '../testing/api-fixture.ts';

@@ -6,8 +6,8 @@ import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import type { EventDetails } from '@shortlink/common/events.ts';
 import { userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
-import { apiKeyPrefix } from '../../services/access/api-keys.ts';
-import type { ApiKey } from '../../services/access/api-keys.ts';
+import { apiKeyPrefix } from '../../services/people/api-keys.ts';
+import type { ApiKey } from '../../services/people/api-keys.ts';
 
 export type Describe = (target: string, details: EventDetails) => void;
 

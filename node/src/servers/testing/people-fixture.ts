@@ -7,8 +7,8 @@ import { errorOf, ShortlinkError } from '@shortlink/client/errors.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { onTestFinished } from 'vitest';
 import type { Claims } from '../../ports/identity-provider.ts';
-import { profileOf } from '../../services/access/profiles.ts';
-import { signIn } from '../../services/access/provider-sign-in.ts';
+import { profileOf } from '../../services/people/profiles.ts';
+import { signIn } from '../../services/people/provider-sign-in.ts';
 import { adminToken, startApi, userPolicy } from './api-fixture.ts';
 import { checkResponse } from './check-response.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Signs users in to a test API without an identity provider.
-import { signIn } from '../../services/access/provider-sign-in.ts';
+import { signIn } from '../../services/people/provider-sign-in.ts';
 import { userPolicy } from './api-fixture.ts';
 import type { ApiFixture, RequestOptions } from './api-fixture.ts';
 

@@ -5,7 +5,7 @@
 import { fromHex, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { isText } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { hashOf } from '../access/secrets.ts';
+import { hashOf } from '../people/secrets.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { RecordStore } from '../records/records.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
-import { Teams } from '../access/teams.ts';
 import { newChangeService } from '../changes/changes.ts';
 import { rangePage } from '../kv/kv-range.ts';
 import { listAcrossShards } from '../links/link-pages.ts';
 import { newLinksService } from '../links/links.ts';
+import { Teams } from '../people/teams.ts';
 import { Presets } from '../presets/presets.ts';
 import { newStreamService } from '../streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';

@@ -8,8 +8,8 @@ import { defaultWebhookTypes, webhookLimits } from '@shortlink/common/webhooks.t
 import type { PauseReason } from '@shortlink/common/webhooks.ts';
 import { remainingMs, shortened } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { newId } from '../access/secrets.ts';
 import { checkUrl } from '../links/fields/allowed-urls.ts';
+import { newId } from '../people/secrets.ts';
 import type { MutationOptions, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
 import { attemptTimeoutMs, readBacklog, secretOf, sendMessage } from './webhook-messages.ts';

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { adminToken, startApi, userPolicy } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../../servers/testing/api-fixture.ts';
 import { signedIn } from '../../../servers/testing/signed-in.ts';
-import { signIn } from '../../../services/access/provider-sign-in.ts';
+import { signIn } from '../../../services/people/provider-sign-in.ts';
 import { runCli } from '../../testing/fake-io.ts';
 import type { CliResult } from '../../testing/fake-io.ts';
 

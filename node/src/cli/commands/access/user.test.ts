@@ -7,7 +7,7 @@ import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { adminToken, startApi, userPolicy } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture, RequestOptions } from '../../../servers/testing/api-fixture.ts';
 import { signedIn } from '../../../servers/testing/signed-in.ts';
-import { signIn } from '../../../services/access/provider-sign-in.ts';
+import { signIn } from '../../../services/people/provider-sign-in.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { webhookTools } from '../../../services/webhooks/testing/webhook-tools.ts';
 import { Webhooks } from '../../../services/webhooks/webhooks.ts';

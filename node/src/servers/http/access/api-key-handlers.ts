@@ -5,11 +5,11 @@ import type { apiKey, apiKeyOperations, newApiKey } from '@shortlink/api/resourc
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, looksLikeUser } from '@shortlink/common/user-ids.ts';
-import { apiKeyPrefix } from '../../../services/access/api-keys.ts';
-import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/access/api-keys.ts';
-import { isEnabled } from '../../../services/access/directory.ts';
-import { describePerson, findPerson, holderFieldsOf, lostAddressWarnings } from '../../../services/access/people.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
+import { apiKeyPrefix } from '../../../services/people/api-keys.ts';
+import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/people/api-keys.ts';
+import { isEnabled } from '../../../services/people/directory.ts';
+import { describePerson, findPerson, holderFieldsOf, lostAddressWarnings } from '../../../services/people/people.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
 import { checkGrants, grantWarning, ownerOf } from '../../auth/grants.ts';
 import { describeKey } from '../../shared/describe-change.ts';

@@ -3,7 +3,7 @@
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
-import { isLive } from '../../../services/access/user-record.ts';
+import { isLive } from '../../../services/people/user-record.ts';
 import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
 
 const url = 'https://example.com/';

@@ -2,7 +2,7 @@
 // A key for `person:ADDRESS` does not outlast its person's access unnoticed.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { describe, expect, test, vi } from 'vitest';
-import { freshMs } from '../../../services/access/record-cache.ts';
+import { freshMs } from '../../../services/people/record-cache.ts';
 import { dayMs, email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
 
 const options = { deadlineMs: Infinity };

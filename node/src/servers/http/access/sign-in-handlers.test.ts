@@ -12,7 +12,7 @@ import { startOidcProvider, testClient } from '../../../../../e2e/harness/oidc-p
 import { SignInClient, target } from '../../../../../e2e/harness/sign-in-client.ts';
 import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import type { Config } from '../../../config/options.ts';
-import { Users } from '../../../services/access/users.ts';
+import { Users } from '../../../services/people/users.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { noMetrics } from '../../../telemetry/sink.ts';
 import { logUnusableOidcFiles, singleSignOnOf } from '../../../threads/gateway/single-sign-on.ts';

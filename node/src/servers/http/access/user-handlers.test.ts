@@ -2,11 +2,11 @@
 import type { CreatedPersonalKey } from '@shortlink/client/api.gen.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SystemRandom } from '../../../adapters/system/system-random.ts';
-import { maxPersonalKeys } from '../../../services/access/api-keys.ts';
-import { freshMs } from '../../../services/access/record-cache.ts';
-import { maxSessionsPerParent } from '../../../services/access/sessions.ts';
-import { Teams } from '../../../services/access/teams.ts';
-import { Users } from '../../../services/access/users.ts';
+import { maxPersonalKeys } from '../../../services/people/api-keys.ts';
+import { freshMs } from '../../../services/people/record-cache.ts';
+import { maxSessionsPerParent } from '../../../services/people/sessions.ts';
+import { Teams } from '../../../services/people/teams.ts';
+import { Users } from '../../../services/people/users.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { adminToken, startApi, userPolicy } from '../../testing/api-fixture.ts';
 import type { ApiFixture, RequestOptions } from '../../testing/api-fixture.ts';

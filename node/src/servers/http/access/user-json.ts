@@ -5,11 +5,11 @@ import type { holdings as holdingsSchema } from '@shortlink/api/resources/owners
 import type { user as userSchema } from '@shortlink/api/resources/people.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import type { ApiKeys } from '../../../services/access/api-keys.ts';
-import { hasLostAddress } from '../../../services/access/directory.ts';
-import type { User } from '../../../services/access/users.ts';
-import { countedLinksMax } from '../../../services/owners/holdings.ts';
-import type { Holdings } from '../../../services/owners/holdings.ts';
+import type { ApiKeys } from '../../../services/people/api-keys.ts';
+import { hasLostAddress } from '../../../services/people/directory.ts';
+import { countedLinksMax } from '../../../services/people/holdings.ts';
+import type { Holdings } from '../../../services/people/holdings.ts';
+import type { User } from '../../../services/people/users.ts';
 import type { Authenticator } from '../../auth/authenticator.ts';
 import { apiKeyJson } from './api-key-handlers.ts';
 import type { PeopleServices } from './people-services.ts';

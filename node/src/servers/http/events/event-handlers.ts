@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on the audit log.
 import type { eventOperations } from '@shortlink/api/resources/events.ts';
-import { eventsOfPerson } from '../../../services/access/address-keys.ts';
-import type { KeyStores } from '../../../services/access/address-keys.ts';
 import type { EventService } from '../../../services/events/events.ts';
 import { codeFilter } from '../../../services/links/fields/link-filters.ts';
+import { eventsOfPerson } from '../../../services/people/address-keys.ts';
+import type { KeyStores } from '../../../services/people/address-keys.ts';
 import { eventJson } from '../../shared/event-json.ts';
 import type { Handlers } from '../request/handler.ts';
 

@@ -3,15 +3,15 @@
 import type { banOperations } from '@shortlink/api/resources/bans.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { shortened } from '../../../ports/deadline.ts';
-import { belongingsOf, matchesAt } from '../../../services/access/directory.ts';
-import { personPrefix } from '../../../services/access/person-names.ts';
-import { distinct, union } from '../../../services/access/user-record.ts';
 import { checkBan } from '../../../services/bans/bans.ts';
 import type { BanService } from '../../../services/bans/bans.ts';
 import { bannedValues } from '../../../services/links/write/brand-rules.ts';
-import { keptBy, remainingAccess, withdrawals } from '../../../services/offboarding/remaining-access.ts';
-import type { AccessServices, RemainingAccess } from '../../../services/offboarding/remaining-access.ts';
-import type { Owners, ResolveOptions } from '../../../services/owners/owners.ts';
+import { belongingsOf, matchesAt } from '../../../services/people/directory.ts';
+import type { Owners, ResolveOptions } from '../../../services/people/owners.ts';
+import { personPrefix } from '../../../services/people/person-names.ts';
+import { keptBy, remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
+import type { AccessServices, RemainingAccess } from '../../../services/people/remaining-access.ts';
+import { distinct, union } from '../../../services/people/user-record.ts';
 import { unlessEmpty } from '../access/user-json.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 

@@ -3,7 +3,7 @@
 import type { presetOperations } from '@shortlink/api/resources/presets.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamNameOf, teamPrefix } from '@shortlink/common/team-names.ts';
-import type { Teams } from '../../../services/access/teams.ts';
+import type { Teams } from '../../../services/people/teams.ts';
 import type { Presets } from '../../../services/presets/presets.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 

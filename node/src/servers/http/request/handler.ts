@@ -6,8 +6,8 @@ import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { EventDetails } from '@shortlink/common/events.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import type { User } from '../../../services/access/users.ts';
 import type { FilterOptions } from '../../../services/links/fields/link-filters.ts';
+import type { User } from '../../../services/people/users.ts';
 import type { MutationOptions, QueryOptions } from '../../../services/shared/dependencies.ts';
 import type { Principal } from '../../auth/principals.ts';
 

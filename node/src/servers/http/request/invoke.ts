@@ -8,7 +8,7 @@ import { ackHeader } from '@shortlink/common/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { userIdOf } from '@shortlink/common/user-ids.ts';
 import type { Acks } from '../../../services/acks/acks.ts';
-import type { Owners } from '../../../services/owners/owners.ts';
+import type { Owners } from '../../../services/people/owners.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { trackingWrites } from '../../../services/shared/request-writes.ts';
 import {

@@ -3,10 +3,10 @@
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import type { operations } from '@shortlink/api/resources/all.ts';
 import { z } from 'zod';
-import { namesPerson, personPrefix } from '../../../services/access/person-names.ts';
-import { addressIn, union } from '../../../services/access/user-record.ts';
-import type { User } from '../../../services/access/users.ts';
-import type { Owners, ResolvedOwner, ResolveOptions } from '../../../services/owners/owners.ts';
+import type { Owners, ResolvedOwner, ResolveOptions } from '../../../services/people/owners.ts';
+import { namesPerson, personPrefix } from '../../../services/people/person-names.ts';
+import { addressIn, union } from '../../../services/people/user-record.ts';
+import type { User } from '../../../services/people/users.ts';
 import { formatGrant, personGrant } from '../../auth/grants.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 

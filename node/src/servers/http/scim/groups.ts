@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the SCIM endpoints for groups.
-import type { GroupAttributes } from '../../../services/access/scim-groups.ts';
+import type { GroupAttributes } from '../../../services/people/scim-groups.ts';
 import { patched, replaced } from './changes.ts';
 import { createdResponse, resourceResponse } from './messages.ts';
 import type { ScimHandler, ScimRequest, ScimResponse, Source } from './messages.ts';

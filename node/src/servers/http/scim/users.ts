@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the SCIM endpoints for users.
-import type { ScimAttributes } from '../../../services/access/account-addresses.ts';
-import type { ScimChange, ScimResult, ScimUser } from '../../../services/access/scim-users.ts';
+import type { ScimAttributes } from '../../../services/people/account-addresses.ts';
+import type { ScimChange, ScimResult, ScimUser } from '../../../services/people/scim-users.ts';
 import { patched, replaced } from './changes.ts';
 import { createdResponse, resourceResponse } from './messages.ts';
 import type { Resource, ScimHandler, ScimRequest, ScimResponse, Source } from './messages.ts';

@@ -8,7 +8,7 @@ import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { callWithin } from '../../../ports/deadline.ts';
 import type { Random } from '../../../ports/random.ts';
-import type { Owners } from '../../../services/owners/owners.ts';
+import type { Owners } from '../../../services/people/owners.ts';
 import { patternWarning } from '../../../services/watch/stream-pattern.ts';
 import type { Watch, WatchEvent } from '../../../services/watch/watch.ts';
 import type { WatchService } from '../../../services/watch/watches.ts';

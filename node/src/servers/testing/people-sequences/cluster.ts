@@ -2,8 +2,8 @@
 // The API's handlers on in-memory shards, without HTTP, so that a test can take thousands of steps and undo them.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Claims } from '../../../ports/identity-provider.ts';
-import { profileOf } from '../../../services/access/profiles.ts';
-import { signIn } from '../../../services/access/provider-sign-in.ts';
+import { profileOf } from '../../../services/people/profiles.ts';
+import { signIn } from '../../../services/people/provider-sign-in.ts';
 import { FakeShards, fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import type { Credentials } from '../../auth/credentials.ts';
 import type { Principal } from '../../auth/principals.ts';

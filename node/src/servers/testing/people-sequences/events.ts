@@ -3,8 +3,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { SignInError } from '../../../ports/identity-provider.ts';
-import type { ScimAttributes } from '../../../services/access/account-addresses.ts';
-import type { ScimResult } from '../../../services/access/scim-users.ts';
+import type { ScimAttributes } from '../../../services/people/account-addresses.ts';
+import type { ScimResult } from '../../../services/people/scim-users.ts';
 import { options } from './cluster.ts';
 import type { Cluster, Issued } from './cluster.ts';
 

@@ -2,7 +2,7 @@
 // Tries every sequence of events up to a length, breadth first. Sequences that reach the same state continue as one.
 // An event is written as in `eve@a invite`.
 import { defined } from '@shortlink/common/assert.ts';
-import { freshMs } from '../../../services/access/record-cache.ts';
+import { freshMs } from '../../../services/people/record-cache.ts';
 import type { UserJson } from '../../http/access/user-json.ts';
 import { Cluster, options } from './cluster.ts';
 import { addresses, events, eventsAfterLeaving, ignoreRejection } from './events.ts';

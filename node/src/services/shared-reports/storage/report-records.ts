@@ -2,7 +2,7 @@
 // Stores shared reports. The IDs of one link's reports start with the same digits, so one range read lists them.
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import { idRangeOf, newChildId } from '../../access/secrets.ts';
+import { idRangeOf, newChildId } from '../../people/secrets.ts';
 import { jsonRecords } from '../../records/json-records.ts';
 import { newRecordStore } from '../../records/records.ts';
 import type { RecordStore, RecordType, StoredRecord } from '../../records/records.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which creator IDs belong to the ban of an owner.
-import { addressIn, union } from '../access/user-record.ts';
 import type { Entry } from './owner-directory.ts';
+import { addressIn, union } from './user-record.ts';
 
 interface BanScope {
   readonly spellings: readonly string[];

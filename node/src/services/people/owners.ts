@@ -5,19 +5,19 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
 import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { shortened } from '../../ports/deadline.ts';
-import { directoryAt, hasAddress, hasLostAddress, matchesAt } from '../access/directory.ts';
-import { describePerson, findPerson } from '../access/people.ts';
-import { isPersonName, literalWarning, namesPerson, personIn, personPrefix } from '../access/person-names.ts';
-import type { ScimUsers } from '../access/scim-users.ts';
-import { addressesOf, addressIn } from '../access/user-record.ts';
-import type { User } from '../access/users.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { Viewer, WriteOptions } from '../shared/dependencies.ts';
 import { ifAvailable } from '../shared/if-available.ts';
+import { directoryAt, hasAddress, hasLostAddress, matchesAt } from './directory.ts';
 import { adoptableAt, countLinks, preassignedAt } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { mergePeople } from './merge-people.ts';
 import type { MergePage, MergeRequest } from './merge-people.ts';
+import { describePerson, findPerson } from './people.ts';
+import { isPersonName, literalWarning, namesPerson, personIn, personPrefix } from './person-names.ts';
+import type { ScimUsers } from './scim-users.ts';
+import { addressesOf, addressIn } from './user-record.ts';
+import type { User } from './users.ts';
 
 export interface ResolveOptions extends WriteOptions {
   readonly viewer: Viewer;

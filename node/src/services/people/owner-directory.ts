@@ -4,13 +4,13 @@
 // that already owns links is never replaced.
 import { teamPrefix } from '@shortlink/common/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/user-ids.ts';
-import type { ApiKey } from '../access/api-keys.ts';
-import { hasLostAddress } from '../access/directory.ts';
-import { personPrefix } from '../access/person-names.ts';
-import type { Team } from '../access/teams.ts';
-import { idsOf, ownerIdsOf, principalIdsOf } from '../access/user-record.ts';
-import type { User } from '../access/users.ts';
+import type { ApiKey } from './api-keys.ts';
+import { hasLostAddress } from './directory.ts';
 import type { Owners, ResolveOptions } from './owners.ts';
+import { personPrefix } from './person-names.ts';
+import type { Team } from './teams.ts';
+import { idsOf, ownerIdsOf, principalIdsOf } from './user-record.ts';
+import type { User } from './users.ts';
 
 interface Candidate {
   readonly kind: 'person' | 'team' | 'apiKey';

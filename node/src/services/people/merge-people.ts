@@ -5,19 +5,19 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
-import { inheritReports, keysBeyond } from '../access/address-keys.ts';
-import { belongingsOf, directoryAt, hasAddress, hasLostAddress } from '../access/directory.ts';
-import { describePerson, findPerson, personalKeysOf, predecessorIdsAt, requirePerson } from '../access/people.ts';
-import { storePerson } from '../access/user-lifecycle.ts';
-import { addressIn, formerIdsMax, idsOf, ownerIdsOf, principalIdsOf, union } from '../access/user-record.ts';
-import { userNotFound } from '../access/users.ts';
-import type { User } from '../access/users.ts';
 import { isCreatorId } from '../links/fields/link-fields.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
+import { inheritReports, keysBeyond } from './address-keys.ts';
+import { belongingsOf, directoryAt, hasAddress, hasLostAddress } from './directory.ts';
 import { holdingsOf, moveHoldings, moveLink } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { checkJoin, joined, joinUsers, leadOf, signedOutOf } from './join-users.ts';
+import { describePerson, findPerson, personalKeysOf, predecessorIdsAt, requirePerson } from './people.ts';
+import { storePerson } from './user-lifecycle.ts';
+import { addressIn, formerIdsMax, idsOf, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
+import { userNotFound } from './users.ts';
+import type { User } from './users.ts';
 
 export interface MergeRequest {
   readonly id: string;

@@ -8,17 +8,17 @@
 // Until the third write, the source is an ordinary user, so an interruption locks nobody out. The functions throw
 // ServiceError.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { rememberedKeysMax } from '../access/address-keys.ts';
-import { hasLostAddress, isEnabled } from '../access/directory.ts';
-import { describePerson } from '../access/people.ts';
-import { deleteSessions, disableUser, storePerson } from '../access/user-lifecycle.ts';
-import type { UserStores } from '../access/user-lifecycle.ts';
-import { addressesOf, addressIn, idsOf, isLive, ownerIdsOf, union, withOtherAddresses } from '../access/user-record.ts';
-import type { StoredUser } from '../access/user-record.ts';
-import { userNotFound } from '../access/users.ts';
-import type { User, Users } from '../access/users.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
+import { rememberedKeysMax } from './address-keys.ts';
+import { hasLostAddress, isEnabled } from './directory.ts';
+import { describePerson } from './people.ts';
+import { deleteSessions, disableUser, storePerson } from './user-lifecycle.ts';
+import type { UserStores } from './user-lifecycle.ts';
+import { addressesOf, addressIn, idsOf, isLive, ownerIdsOf, union, withOtherAddresses } from './user-record.ts';
+import type { StoredUser } from './user-record.ts';
+import { userNotFound } from './users.ts';
+import type { User, Users } from './users.ts';
 
 /** Returns the user whose way to sign in remains: the provider's latest account, or else an invitation. */
 export function leadOf<T extends StoredUser>(users: Users, target: T, source: T): T {

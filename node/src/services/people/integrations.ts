@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what a user has set up that outlasts disabling or deleting them.
 import type { CallOptions } from '../../ports/shards.ts';
-import { principalIdOf } from '../access/api-keys.ts';
-import type { ApiKey } from '../access/api-keys.ts';
-import { wholeDirectory } from '../access/directory.ts';
-import type { Belongings, PeopleStores } from '../access/directory.ts';
-import type { ScimUsers } from '../access/scim-users.ts';
-import { principalIdsOf } from '../access/user-record.ts';
-import type { StoredUser } from '../access/user-record.ts';
 import type { SharedReports } from '../shared-reports/shared-reports.ts';
 import type { StoredReport } from '../shared-reports/storage/report-records.ts';
 import type { Webhooks, WebhookStatus } from '../webhooks/webhooks.ts';
+import { principalIdOf } from './api-keys.ts';
+import type { ApiKey } from './api-keys.ts';
+import { wholeDirectory } from './directory.ts';
+import type { Belongings, PeopleStores } from './directory.ts';
+import type { ScimUsers } from './scim-users.ts';
+import { principalIdsOf } from './user-record.ts';
+import type { StoredUser } from './user-record.ts';
 
 export interface IntegrationServices extends PeopleStores {
   readonly scimUsers: ScimUsers;

@@ -6,18 +6,18 @@ import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/user-ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { shortened } from '../../ports/deadline.ts';
-import { includesRole, readOwnGrant } from '../access/address-keys.ts';
-import type { ApiKey } from '../access/api-keys.ts';
-import { directoryOf, isEnabled } from '../access/directory.ts';
-import type { Belongings, Matches, PeopleStores } from '../access/directory.ts';
-import { describePerson } from '../access/people.ts';
-import type { ScimUsers } from '../access/scim-users.ts';
-import { isMember } from '../access/teams.ts';
-import type { Team } from '../access/teams.ts';
-import { distinct } from '../access/user-record.ts';
-import type { User } from '../access/users.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { ifAvailable } from '../shared/if-available.ts';
+import { includesRole, readOwnGrant } from './address-keys.ts';
+import type { ApiKey } from './api-keys.ts';
+import { directoryOf, isEnabled } from './directory.ts';
+import type { Belongings, Matches, PeopleStores } from './directory.ts';
+import { describePerson } from './people.ts';
+import type { ScimUsers } from './scim-users.ts';
+import { isMember } from './teams.ts';
+import type { Team } from './teams.ts';
+import { distinct } from './user-record.ts';
+import type { User } from './users.ts';
 
 export interface AccessServices extends PeopleStores {
   readonly scimUsers: ScimUsers;

@@ -5,14 +5,6 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { creatorIdOf, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
-import { isUnrevoked } from '../access/api-keys.ts';
-import type { ApiKey } from '../access/api-keys.ts';
-import { directoryAt } from '../access/directory.ts';
-import { leftByOthers, predecessorIdsAt } from '../access/people.ts';
-import type { Team } from '../access/teams.ts';
-import type { UserStores } from '../access/user-lifecycle.ts';
-import { addressIn, union } from '../access/user-record.ts';
-import type { User } from '../access/users.ts';
 import type { BanService } from '../bans/bans.ts';
 import type { DomainService } from '../domains/domains.ts';
 import { isCreatorId } from '../links/fields/link-fields.ts';
@@ -22,6 +14,14 @@ import { findReports, reportStore } from '../shared-reports/storage/report-recor
 import type { StoredReport } from '../shared-reports/storage/report-records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { isUnrevoked } from './api-keys.ts';
+import type { ApiKey } from './api-keys.ts';
+import { directoryAt } from './directory.ts';
+import { leftByOthers, predecessorIdsAt } from './people.ts';
+import type { Team } from './teams.ts';
+import type { UserStores } from './user-lifecycle.ts';
+import { addressIn, union } from './user-record.ts';
+import type { User } from './users.ts';
 
 export interface OwnerServices extends UserStores, ServiceDependencies {
   readonly links: LinksService;
