@@ -1504,6 +1504,14 @@ export interface Change {
     readonly tags?: ReadonlyArray<string> | null;
     /** Free-form notes. */
     readonly notes?: string | null;
+    /** Your own case-sensitive ID for the link. */
+    readonly externalId?: string | null;
+    /** The title that chat and social apps show for the link. */
+    readonly cardTitle?: string | null;
+    /** The description that chat and social apps show for the link. */
+    readonly cardDescription?: string | null;
+    /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+    readonly cardImageUrl?: string | null;
     /** Visitors get 404 until this time. */
     readonly validFrom?: string | null;
     /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
@@ -1520,6 +1528,8 @@ export interface Change {
     readonly forwardPath?: boolean | null;
     /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
     readonly confirmVisit?: boolean | null;
+    /** Clicks cause link.clicked events, which webhooks can receive. */
+    readonly reportClicks?: boolean | null;
     /** The first rule that matches the visitor replaces the destination. */
     readonly rules?: ReadonlyArray<RedirectRule> | null;
     /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -2217,6 +2227,14 @@ export interface ExportedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string;
   /** Visitors get 404 until this time. */
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
@@ -2233,6 +2251,8 @@ export interface ExportedLink {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -2264,6 +2284,14 @@ export interface ExportedVersion {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string;
   /** Visitors get 404 until this time. */
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
@@ -2280,6 +2308,8 @@ export interface ExportedVersion {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -2319,6 +2349,14 @@ export interface FoundLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string;
   /** Visitors get 404 until this time. */
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
@@ -2335,6 +2373,8 @@ export interface FoundLink {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -2484,6 +2524,14 @@ export interface ImportedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string;
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
@@ -2499,6 +2547,8 @@ export interface ImportedLink {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -2530,6 +2580,14 @@ export interface ImportedVersion {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string;
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
   readonly expiredUrl?: string;
@@ -2545,6 +2603,8 @@ export interface ImportedVersion {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -2703,6 +2763,14 @@ export interface Link {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string;
   /** Visitors get 404 until this time. */
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
@@ -2719,6 +2787,8 @@ export interface Link {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -2763,6 +2833,14 @@ export interface LinkChanges {
   readonly tags?: ReadonlyArray<string> | null;
   /** Free-form notes. */
   readonly notes?: string | null;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string | null;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string | null;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string | null;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string | null;
   /** Visitors get 404 until this time. */
   readonly validFrom?: string | null;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
@@ -2779,6 +2857,8 @@ export interface LinkChanges {
   readonly forwardPath?: boolean | null;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean | null;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean | null;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule> | null;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -3037,6 +3117,14 @@ export interface NewLink {
   readonly tags?: ReadonlyArray<string> | null;
   /** Free-form notes. */
   readonly notes?: string | null;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string | null;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string | null;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string | null;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string | null;
   /** Visitors get 404 until this time. */
   readonly validFrom?: string | null;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
@@ -3053,6 +3141,8 @@ export interface NewLink {
   readonly forwardPath?: boolean | null;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean | null;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean | null;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule> | null;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */
@@ -3491,7 +3581,7 @@ export interface RowSource {
   /** Other owners with which an earlier import may have derived the code. */
   readonly formerCreatorIds?: ReadonlyArray<string>;
   /** An update removes these fields if the row omits them. It keeps other omitted fields. */
-  readonly emptyFields?: ReadonlyArray<"title" | "tags" | "notes" | "validFrom" | "expiredUrl" | "urlTemplate" | "maxVisits" | "forwardQuery" | "forwardPath" | "confirmVisit" | "rules" | "redirectStatus" | "expiresAt" | "disabled">;
+  readonly emptyFields?: ReadonlyArray<"title" | "tags" | "notes" | "externalId" | "cardTitle" | "cardDescription" | "cardImageUrl" | "validFrom" | "expiredUrl" | "urlTemplate" | "maxVisits" | "forwardQuery" | "forwardPath" | "confirmVisit" | "reportClicks" | "rules" | "redirectStatus" | "expiresAt" | "disabled">;
   /** An update ignores clicks and usedVisits. Set it for rows that were exported from this cluster. */
   readonly keepsCounts?: boolean;
   /** The row is from exportLinks, so it changes a link with another createdAt only if keepEdits is false. */
@@ -4026,6 +4116,14 @@ export interface TrashedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
+  /** Your own case-sensitive ID for the link. */
+  readonly externalId?: string;
+  /** The title that chat and social apps show for the link. */
+  readonly cardTitle?: string;
+  /** The description that chat and social apps show for the link. */
+  readonly cardDescription?: string;
+  /** The HTTP or HTTPS URL of the image that chat and social apps show for the link. */
+  readonly cardImageUrl?: string;
   /** Visitors get 404 until this time. */
   readonly validFrom?: string;
   /** Where visitors go instead of 410 after the expiry or the last allowed visit. */
@@ -4042,6 +4140,8 @@ export interface TrashedLink {
   readonly forwardPath?: boolean;
   /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
   readonly confirmVisit?: boolean;
+  /** Clicks cause link.clicked events, which webhooks can receive. */
+  readonly reportClicks?: boolean;
   /** The first rule that matches the visitor replaces the destination. */
   readonly rules?: ReadonlyArray<RedirectRule>;
   /** The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery. */

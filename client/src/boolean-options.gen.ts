@@ -15,6 +15,11 @@ export const booleanOptions = {
     "label": "Confirm visits",
     "description": "Visitors must press a button first, so that mail scanners cannot use up a limited link.",
     "isRestriction": true
+  },
+  "reportClicks": {
+    "label": "Report clicks",
+    "description": "Clicks cause link.clicked events, which webhooks can receive.",
+    "isRestriction": false
   }
 } as const;
 
@@ -24,7 +29,7 @@ export const booleanOptionNames = Object.keys(booleanOptions) as readonly Boolea
 export const booleanRestrictionNames = booleanOptionNames.filter((name) => booleanOptions[name].isRestriction);
 
 /** The options of every kind that a request can set or remove. */
-export const settableOptionNames = ["validFrom","expiredUrl","urlTemplate","password","maxVisits","forwardQuery","forwardPath","confirmVisit","rules","redirectStatus"] as const;
+export const settableOptionNames = ["validFrom","expiredUrl","urlTemplate","password","maxVisits","forwardQuery","forwardPath","confirmVisit","reportClicks","rules","redirectStatus"] as const;
 
 /** Returns whether a boolean option that withholds the destination is on. */
 export function hasBooleanRestriction(link: { readonly [Name in BooleanOptionName]?: boolean | undefined }): boolean {

@@ -12,6 +12,22 @@ export const publicAttributes = {
   "notes": {
     "kind": "text",
     "label": "Notes"
+  },
+  "externalId": {
+    "kind": "line",
+    "label": "External ID"
+  },
+  "cardTitle": {
+    "kind": "line",
+    "label": "Card title"
+  },
+  "cardDescription": {
+    "kind": "line",
+    "label": "Card description"
+  },
+  "cardImageUrl": {
+    "kind": "line",
+    "label": "Card image URL"
   }
 } as const;
 
@@ -24,7 +40,7 @@ export type PublicAttributeValues = {
 };
 
 /** The descriptive attributes and the options, in the order of their tags. */
-export const exportedAttributeNames = ["title","tags","notes","validFrom","expiredUrl","passwordHash","maxVisits","forwardQuery","rules","usedVisits","forwardPath","urlTemplate","confirmVisit","redirectStatus"] as const;
+export const exportedAttributeNames = ["title","tags","notes","validFrom","expiredUrl","passwordHash","maxVisits","forwardQuery","rules","usedVisits","forwardPath","urlTemplate","confirmVisit","redirectStatus","reportClicks","externalId","cardTitle","cardDescription","cardImageUrl"] as const;
 export type ExportedAttributeName = (typeof exportedAttributeNames)[number];
 
 /** Returns an object with one property for each descriptive attribute. */

@@ -9,6 +9,7 @@ import type {
   TextOptionSpec,
 } from './attribute-specs.ts';
 import { fitsUtf8, utf8 } from './bytes.ts';
+import { minimumLevel } from './levels.ts';
 import { normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
@@ -43,6 +44,42 @@ export const publicAttributes = {
     label: 'Notes',
     description: 'Free-form notes.',
   },
+  externalId: {
+    tag: 22,
+    level: 12,
+    kind: 'line',
+    maxBytes: 255,
+    flag: 'external-id',
+    label: 'External ID',
+    description: 'Your own case-sensitive ID for the link.',
+  },
+  cardTitle: {
+    tag: 23,
+    level: 12,
+    kind: 'line',
+    maxBytes: 512,
+    flag: 'card-title',
+    label: 'Card title',
+    description: 'The title that chat and social apps show for the link.',
+  },
+  cardDescription: {
+    tag: 24,
+    level: 12,
+    kind: 'line',
+    maxBytes: 1024,
+    flag: 'card-description',
+    label: 'Card description',
+    description: 'The description that chat and social apps show for the link.',
+  },
+  cardImageUrl: {
+    tag: 25,
+    level: 12,
+    kind: 'line',
+    maxBytes: 2048,
+    flag: 'card-image-url',
+    label: 'Card image URL',
+    description: 'The HTTP or HTTPS URL of the image that chat and social apps show for the link.',
+  },
 } as const satisfies Record<string, PublicAttributeSpec>;
 
 /**
@@ -73,6 +110,15 @@ export const booleanOptions = {
     label: 'Confirm visits',
     isRestriction: true,
     description: 'Visitors must press a button first, so that mail scanners cannot use up a limited link.',
+  },
+  reportClicks: {
+    tag: 21,
+    level: 12,
+    kind: 'flag',
+    flag: 'report-clicks',
+    label: 'Report clicks',
+    isRestriction: false,
+    description: 'Clicks cause link.clicked events, which webhooks can receive.',
   },
 } as const satisfies Record<string, BooleanOptionSpec>;
 
@@ -105,7 +151,7 @@ export type RedirectStatus = (typeof redirectStatuses)[number];
 export const redirectStatusRule = `redirectStatus must be one of ${redirectStatuses.join(', ')}`;
 
 /**
- * The attributes that change the response to a visit. An attribute has an `apiName` if the APIs do not use its stored
+ * The attributes that change what a visit does. An attribute has an `apiName` if the APIs do not use its stored
  * name.
  */
 export const optionAttributes = {
@@ -175,6 +221,9 @@ export const publicAttributeNames = Object.keys(publicAttributes) as readonly Pu
 export type OptionName = keyof typeof optionAttributes;
 export const optionNames = Object.keys(optionAttributes) as readonly OptionName[];
 
+/** The options that can change the response to a visit. */
+const responseOptionNames = optionNames.filter((name) => name !== 'reportClicks');
+
 export type BooleanOptionName = keyof typeof booleanOptions;
 export const booleanOptionNames = Object.keys(booleanOptions) as readonly BooleanOptionName[];
 
@@ -241,6 +290,12 @@ export function apiNameOf(name: LinkAttributeName): string {
   return spec.apiName ?? name;
 }
 
+/** Returns the lowest feature level at which an attribute may be written. */
+export function levelOfAttribute(name: LinkAttributeName): number {
+  const spec: StoredSpec = linkAttributes[name];
+  return spec.level ?? minimumLevel;
+}
+
 const attributeNames: ReadonlySet<string> = new Set(linkAttributeNames);
 
 /** Most links have no attributes. Listing their fields is several times faster than looking up every attribute. */
@@ -260,7 +315,7 @@ export function statusConflictOf(link: LinkOptions, allowsQuery = true): string 
 
 /** Returns an option that prevents caching. Forwarding the query does not, because the query is part of a cache's key. */
 export function uncachedOptionOf(link: LinkOptions, allowsQuery = true): keyof LinkOptions | undefined {
-  return optionNames.find((name) => {
+  return responseOptionNames.find((name) => {
     const isHarmless =
       name === 'redirectStatus' || name === 'importedVisits' || (allowsQuery && name === 'forwardQuery');
     return !isHarmless && !isEmptyValue(link[name] ?? '');
@@ -289,6 +344,17 @@ export function publicAttributesOf(
 
 export function optionsOf(link: LinkOptions): LinkOptions | undefined {
   return pick(link, optionNames);
+}
+
+export function responseOptionsOf(link: LinkOptions): LinkOptions | undefined {
+  return pick(link, responseOptionNames);
+}
+
+export type LinkCard = Pick<LinkAttributes, 'cardTitle' | 'cardDescription' | 'cardImageUrl'>;
+
+/** Returns what chat and social apps show for the link, or undefined if it has no card. */
+export function cardOf(link: LinkCard): LinkCard | undefined {
+  return pick(link, ['cardTitle', 'cardDescription', 'cardImageUrl']);
 }
 
 function pick(link: LinkAttributes, names: readonly LinkAttributeName[]): LinkAttributes | undefined {

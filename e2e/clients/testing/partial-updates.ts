@@ -28,6 +28,10 @@ const fullLink = {
   maxVisits: 5,
   forwardQuery: true,
   confirmVisit: true,
+  reportClicks: true,
+  cardTitle: 'Spring sale',
+  cardDescription: 'Until Sunday',
+  cardImageUrl: `${url}card.png`,
   rules: [{ devices: ['ios'], url: `${url}ios` }],
 } as const;
 

@@ -8,6 +8,7 @@ import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts'
 import { encodeOrigin } from '@shortlink/common/link-origin.ts';
 import type { LinkOrigin } from '@shortlink/common/link-origin.ts';
 import { looksLikeUser } from '@shortlink/common/user-ids.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
 import type { ImportLink } from '../../core/statemachine/commands/links/import-link.ts';
 import { withBlock } from '../../core/statemachine/rows/link-block.ts';
 import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
@@ -22,6 +23,7 @@ import { anonymousCreatorId, checkCreatorId, checkExpiry } from '../links/fields
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
+import { currentMap } from '../shared/find-shard.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { fitDescriptions, truncated } from './fit-descriptions.ts';
 
@@ -137,13 +139,17 @@ export function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean
   return hasPassword === true && passwordHash === undefined;
 }
 
-function linkOf({ policy }: CreateContext, state: ImportedState, row: ImportedLink & Pick<Link, 'creatorId'>): Link {
+function linkOf(
+  { policy, shards }: CreateContext,
+  state: ImportedState,
+  row: ImportedLink & Pick<Link, 'creatorId'>,
+): Link {
   if (state.url === undefined) throw invalid('url is required');
   if ((state.expiresAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
   const destinations = row.createdAtMs === undefined ? policy.destinations : policyForExisting(policy.destinations);
   const url = checkLinkUrl(state.url, destinations);
   const given = { ...state, importedVisits: row.importedVisits, origin: encodeOrigin(row) };
-  const attributes = checkAttributes(given, destinations);
+  const attributes = checkAttributes(given, destinations, levelOf(currentMap(shards)));
   return {
     code: '',
     url,

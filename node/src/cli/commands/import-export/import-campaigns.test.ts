@@ -42,7 +42,7 @@ test('a campaign sheet imports as separate links, whose export has short URLs an
   await api.request('PATCH', '/api/v1/links/spring', { body: { rules } });
   await cli('export', '--out', exported);
   const csv = readFileSync(exported, 'utf8');
-  expect(csv).toMatch(/,short_url,redirect_status,original_text\r\n.*,https:\/\/example.net\/go\/spring,,\r\n/s);
+  expect(csv).toMatch(/,short_url,redirect_status,original_text,.*,https:\/\/example.net\/go\/spring,+\r\n/s);
   writeFileSync(exported, csv.replace('\nspring,', '\ncopy,'));
   expect(await cli('import', exported)).toMatch(/^1 created, 2 exists$/m);
   expect((await api.request('GET', '/api/v1/links/copy')).body).toMatchObject({ rules });

@@ -9,7 +9,8 @@ const wordOf = (name: string): string => `${name.toLowerCase()}word`;
 const descriptions = Object.fromEntries(
   publicAttributeNames.map((name) => [name, publicAttributes[name].kind === 'labels' ? [wordOf(name)] : wordOf(name)]),
 );
-const fields = { ...descriptions, ...Object.fromEntries(booleanOptionNames.map((name) => [name, true])) };
+const cardImageUrl = `https://example.com/${wordOf('cardImageUrl')}`;
+const fields = { ...descriptions, cardImageUrl, ...Object.fromEntries(booleanOptionNames.map((name) => [name, true])) };
 
 async function startWithLink() {
   const api = await start();

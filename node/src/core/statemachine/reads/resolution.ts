@@ -2,15 +2,20 @@
 // Maps a link lookup to an outcome for the visitor: a redirect, not found (also for a disabled link), or gone (deleted
 // or expired).
 import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import { optionsOf } from '@shortlink/common/link-attributes.ts';
-import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
+import { cardOf, hasAnyAttribute, responseOptionsOf } from '@shortlink/common/link-attributes.ts';
+import type { LinkCard, LinkOptions } from '@shortlink/common/link-attributes.ts';
 import type { Link } from '../rows/link.ts';
 import type { ReadResult } from './reads.ts';
 
 /** The fields that attribute a visit to a link and its creator, even if the code is reused or the clicks are reset. */
-export type LinkIdentity = Pick<Link, 'createRevision' | 'resetRevision' | 'creatorId'>;
+export type LinkIdentity = Pick<Link, 'createRevision' | 'resetRevision' | 'creatorId' | 'reportClicks' | 'externalId'>;
 
-interface Destination extends LinkIdentity {
+/** The fields that do not affect a person's redirect. `externalId` is set only together with `reportClicks`. */
+export interface LinkExtras extends Pick<LinkIdentity, 'reportClicks' | 'externalId'> {
+  readonly card?: LinkCard | undefined;
+}
+
+interface Destination extends LinkIdentity, LinkExtras {
   readonly url: string;
   readonly expiresAtMs: number | undefined;
 }
@@ -57,10 +62,19 @@ export function resolutionOf(result: ReadResult): LinkResolution {
   if (result.kind !== 'link') return notFound;
   const { url, expiresAtMs, createRevision, resetRevision, creatorId, disabled, block } = result.link;
   if (disabled) return { kind: 'notFound', reason: block === undefined ? 'disabled' : 'blocked', expiresAtMs };
-  const options = optionsOf(result.link);
-  if (options === undefined) return { kind: 'found', url, expiresAtMs, createRevision, resetRevision, creatorId };
-  const isEarly = result.isEarly === true;
-  return { kind: 'conditional', url, expiresAtMs, createRevision, resetRevision, creatorId, options, isEarly };
+  const found = { kind: 'found', url, expiresAtMs, createRevision, resetRevision, creatorId } as const;
+  if (!hasAnyAttribute(result.link)) return found;
+  const { reportClicks, externalId } = result.link;
+  const extended = Object.assign(found, extrasOf({ reportClicks, externalId, card: cardOf(result.link) }));
+  const options = responseOptionsOf(result.link);
+  if (options === undefined) return extended;
+  return { ...extended, kind: 'conditional', options, isEarly: result.isEarly === true };
+}
+
+/** Returns undefined if the link neither reports its clicks nor has a card. */
+export function extrasOf({ reportClicks, externalId, card }: LinkExtras): LinkExtras | undefined {
+  if (reportClicks !== true) return card && { card };
+  return { reportClicks, ...(externalId !== undefined && { externalId }), ...(card && { card }) };
 }
 
 function expiredTo(expiredUrl: string | undefined, url: string | undefined): Gone {

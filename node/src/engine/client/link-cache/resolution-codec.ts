@@ -2,13 +2,17 @@
 // The form of a resolution in the link cache. It never leaves the thread's memory, so it can change freely.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
+import type { LinkCard, LinkOptions } from '@shortlink/common/link-attributes.ts';
 import type { LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
 
 /** A destination is stored field by field. Options and the other resolutions are rarer, and are stored as JSON. */
 const forms = { found: 0, conditional: 1, other: 2 } as const;
 /** Precedes the form, with the `resetRevision` of a link that has one. */
 const resetPrefix = 3;
+/** Precedes the form if the link reports its clicks, with its external ID or an empty text. */
+const reportPrefix = 4;
+/** Precedes the form, with the link's card as JSON. */
+const cardPrefix = 5;
 
 export function writeResolution(writer: ByteWriter, resolution: LinkResolution): void {
   if (resolution.kind === 'gone' || resolution.kind === 'notFound') {
@@ -17,6 +21,8 @@ export function writeResolution(writer: ByteWriter, resolution: LinkResolution):
   }
   const { kind, url, expiresAtMs = -1, createRevision, creatorId } = resolution;
   if (resolution.resetRevision !== undefined) writer.uint8(resetPrefix).varint(resolution.resetRevision);
+  if (resolution.reportClicks === true) writer.uint8(reportPrefix).text(resolution.externalId ?? '');
+  if (resolution.card !== undefined) writer.uint8(cardPrefix).text(JSON.stringify(resolution.card));
   writer.uint8(forms[kind]).text(url).text(creatorId);
   writer.varint(createRevision).varint(expiresAtMs + 1);
   if (resolution.kind === 'conditional')
@@ -28,6 +34,18 @@ export function readResolution(reader: ByteReader): LinkResolution {
   if (form === resetPrefix) {
     const resetRevision = reader.varint();
     return Object.assign(readResolution(reader), { resetRevision });
+  }
+  if (form === reportPrefix) {
+    const externalId = reader.text();
+    return Object.assign(
+      readResolution(reader),
+      { reportClicks: true },
+      externalId === '' ? undefined : { externalId },
+    );
+  }
+  if (form === cardPrefix) {
+    const card = JSON.parse(reader.text()) as LinkCard;
+    return Object.assign(readResolution(reader), { card });
   }
   if (form === forms.other) return JSON.parse(reader.text()) as LinkResolution;
   const url = reader.text();

@@ -7,12 +7,14 @@ import {
   apiNameOf,
   attributeProblem,
   hasAnyAttribute,
+  isEmptyValue,
+  levelOfAttribute,
   linkAttributeNames,
   normalizeAttribute,
   redirectStatusRule,
   statusConflictOf,
 } from '@shortlink/common/link-attributes.ts';
-import type { LinkAttributeChanges, LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import type { LinkAttributeChanges, LinkAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
 import { normalizeTemplate, templateProblem, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
 import type { PathOptions } from '@shortlink/common/url-template.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
@@ -24,11 +26,13 @@ import type { PasswordChange } from './passwords.ts';
 
 /**
  * Returns the attributes that the request sets, with an empty value for each cleared attribute.
- * @throws ServiceError invalid
+ * @param level the cluster's feature level
+ * @throws ServiceError invalid, or preconditionFailed if an attribute requires a higher level
  */
 export function checkAttributes(
   request: LinkAttributeChanges & PasswordChange,
   destinations: DestinationPolicy,
+  level: number,
 ): LinkAttributes | undefined {
   assert(request.password === undefined, 'a password is hashed before its link is checked');
   if (!hasAnyAttribute(request)) return undefined;
@@ -48,11 +52,24 @@ export function checkAttributes(
     const value = normalizeAttribute(name, given);
     const problem = attributeProblem(name, value);
     if (problem !== undefined) throw new ServiceError('invalid', problem, { field: apiNameOf(name) });
+    if (levelOfAttribute(name) > level) {
+      // No link has the attribute yet, so there is nothing to clear.
+      if (isEmptyValue(value)) continue;
+      throw levelError(name, level);
+    }
     attributes = Object.assign(attributes ?? {}, { [name]: value });
   }
   const option = attributes && statusConflictOf(attributes);
   if (option !== undefined) throw statusConflict(option);
   return attributes;
+}
+
+function levelError(name: LinkAttributeName, level: number): ServiceError {
+  const field = apiNameOf(name);
+  const message =
+    `${field} requires feature level ${levelOfAttribute(name)}, but the cluster is at level ${level}; ` +
+    'upgrade all nodes, and raise the level';
+  return new ServiceError('preconditionFailed', message, { field });
 }
 
 /** A visit looks for these options only on the link that the first segment of its path names. */
@@ -81,14 +98,29 @@ export function checkDestinations(link: Link, current: DestinationPolicy): void 
 
 /** Returns the attributes with their URLs validated and normalized. @throws ServiceError invalid */
 function withCheckedUrls(request: LinkAttributeChanges, policy: DestinationPolicy): LinkAttributeChanges {
-  const { expiredUrl, urlTemplate, rules } = request;
-  if (expiredUrl === undefined && urlTemplate === undefined && rules === undefined) return request;
+  const { expiredUrl, urlTemplate, rules, cardImageUrl } = request;
+  if ((expiredUrl ?? urlTemplate ?? rules ?? cardImageUrl ?? undefined) === undefined) return request;
   return {
     ...request,
+    cardImageUrl: cardImageUrl && checkImageUrl(cardImageUrl),
     expiredUrl: expiredUrl && checkUrl(expiredUrl, policy, 'expiredUrl'),
     urlTemplate: urlTemplate && checkTemplate(withOwnPlaceholders(urlTemplate), policy),
     rules: rules && rules.map((rule, i) => ({ ...rule, url: checkUrl(rule.url, policy, `rules[${i}].url`) })),
   };
+}
+
+/** No visitor is sent to an image and no node fetches it, so the policy for destinations does not apply. */
+export function imageUrlOf(given: string): string | undefined {
+  const url = URL.parse(given);
+  if (url === null || !['http:', 'https:'].includes(url.protocol)) return undefined;
+  return url.username === '' && url.password === '' ? url.href : undefined;
+}
+
+function checkImageUrl(given: string): string {
+  const url = imageUrlOf(given);
+  if (url !== undefined) return url;
+  const message = 'cardImageUrl must be an HTTP or HTTPS URL without credentials, such as https://example.com/card.png';
+  throw new ServiceError('invalid', message, { field: 'cardImageUrl' });
 }
 
 function checkTemplate(template: string, policy: DestinationPolicy): string {

@@ -4,7 +4,13 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../../core/statemachine/codes/link-code.ts';
-import type { ConditionalLink, LinkIdentity, LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
+import { extrasOf } from '../../../core/statemachine/reads/resolution.ts';
+import type {
+  ConditionalLink,
+  LinkExtras,
+  LinkIdentity,
+  LinkResolution,
+} from '../../../core/statemachine/reads/resolution.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { Consistency, ReadOptions, Shards } from '../../../ports/shards.ts';
@@ -20,7 +26,7 @@ export type Resolution =
    */
   | { readonly kind: 'impossibleCode' }
   /** The shard is unavailable. `url` was the link's destination `ageMs` milliseconds ago. */
-  | ({ readonly kind: 'stale'; readonly url: string; readonly ageMs: number } & LinkIdentity)
+  | ({ readonly kind: 'stale'; readonly url: string; readonly ageMs: number } & LinkIdentity & LinkExtras)
   /** A stale result for a link with options. The options still apply. */
   | (ConditionalLink & { readonly ageMs: number })
   /**
@@ -173,7 +179,7 @@ async function resolveStale(
     if (link.kind === 'unavailable' || isBlockedLink(link)) return unavailable;
     if (link.kind !== 'found') return { kind: 'unavailable', isUnblocked: true };
     const { url, createRevision, resetRevision, creatorId } = link;
-    return { kind: 'stale', url, ageMs, createRevision, resetRevision, creatorId };
+    return { kind: 'stale', url, ageMs, createRevision, resetRevision, creatorId, ...extrasOf(link) };
   });
 }
 

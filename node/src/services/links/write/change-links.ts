@@ -5,12 +5,14 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { publicAttributeNames, settableOptionNames } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { DeleteLink } from '../../../core/statemachine/commands/links/delete-link.ts';
 import { linkExtension } from '../../../core/statemachine/commands/links/link-extension.ts';
 import type { LinkExtension } from '../../../core/statemachine/commands/links/link-extension.ts';
 import type { UpdateLink } from '../../../core/statemachine/commands/links/update-link.ts';
 import { checkRevision } from '../../shared/check-revision.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
 import { requestDedup, writeOptionalNumber, writeOptionalText } from '../../shared/idempotency-keys.ts';
 import type { Keyed } from '../../shared/idempotency-keys.ts';
 import { checkLinkUrl } from '../fields/allowed-urls.ts';
@@ -37,7 +39,8 @@ export function updateCommand(
   options: Keyed & OwnerRestriction,
 ): UpdateLink {
   const { expiresAtMs: expiry, disabled, ifRevision } = changes;
-  const extension = { attributes: checkAttributes(changes, context.policy.destinations), ifCreator: options.ifCreator };
+  const attributes = checkAttributes(changes, context.policy.destinations, levelOf(currentMap(context.shards)));
+  const extension = { attributes, ifCreator: options.ifCreator };
   if (
     changes.url === undefined &&
     extension.attributes === undefined &&

@@ -5,6 +5,7 @@ import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
 import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
 import type { CreateLinks } from '../../../core/statemachine/commands/links/create-links.ts';
@@ -56,7 +57,7 @@ export function checkNewLink({ policy, clock, shards }: CreateContext, link: New
   const expiresAtMs = link.expiresAtMs === undefined ? undefined : storedExpiry(link.expiresAtMs, clock.nowMs(), link);
   if (creatorId !== undefined) checkCreatorId(creatorId);
   checkValidity({ validFromMs: link.validFromMs, expiresAtMs });
-  const attributes = checkAttributes(link, policy.destinations);
+  const attributes = checkAttributes(link, policy.destinations, levelOf(currentMap(shards)));
   checkRules(attributes?.rules);
   const pathProblem = pathOptionsProblem(code, attributes);
   if (pathProblem !== undefined) throw pathProblem;
