@@ -64,6 +64,14 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     ],
   },
   {
+    step: 'The audit log is on by default',
+    interfaces: [
+      'charts > shortlink-cluster > values > spec > events > keepDays > default changed from 0 to 90',
+      'options > node > events.keepDays > default changed from 0 to 90',
+      'resource > v1alpha1 > spec > events > keepDays > default changed from 0 to 90',
+    ],
+  },
+  {
     step: '`auth.strictHostCheck` defaults to true',
     interfaces: ['options > node > auth.strictHostCheck > default changed from false to true'],
   },

@@ -1229,7 +1229,7 @@ spec:
                       type: integer
                       format: int32
                       description: Number of days for which events are kept. 0 disables the audit log.
-                      default: 0
+                      default: 90
                       minimum: 0
                       maximum: 3650
                 clicks:

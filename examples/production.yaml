@@ -16,7 +16,6 @@ spec:
   progressDeadline: 10m
   scheduling: { hostSpread: Exclusive }
   links: { publicUrl: 'https://s.example.com' }
-  events: { keepDays: 90 }
   # Keep serving redirects from local data while a shard has no quorum.
   redirect: { serveWithoutQuorum: true }
   objectStore:

@@ -20,7 +20,7 @@ import { benchClickStorage } from './workloads/click-storage.ts';
 import { benchClicks } from './workloads/clicks.ts';
 import { benchCosts } from './workloads/costs.ts';
 import { benchDeletions } from './workloads/deletions.ts';
-import { benchEventReads, benchEventWrites } from './workloads/events.ts';
+import { benchEventReads, benchEventSize, benchEventWrites } from './workloads/events.ts';
 import { benchEveryday } from './workloads/everyday.ts';
 import { benchFailover } from './workloads/failover.ts';
 import { benchNodes, benchShards } from './workloads/growth.ts';
@@ -118,6 +118,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     shards: async () => benchShards(plan, processes),
     events: async () => benchEventWrites({ ...sized, nodes: flags.nodes }, processes),
     'event-reads': async () => benchEventReads({ ...sized, nodes: flags.nodes }, processes),
+    'event-size': async () => benchEventSize({ ...sized, nodes: 1 }, processes),
     'click-cpu': async () => benchClickCpu(),
     'click-storage': async () => benchClickStorage(flags.links),
     clicks: async () => benchClicks(sized, processes),

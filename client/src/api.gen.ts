@@ -971,7 +971,7 @@ export interface Methods {
     /** The key ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<void>;
-  /** Create a webhook. The webhook receives the events from now on. Only this response contains its secret. It requires `events.keepDays`, and a cluster can have 20 webhooks. */
+  /** Create a webhook. The webhook receives the events from now on. Only this response contains its secret. It requires the audit log, and a cluster can have 20 webhooks. */
   readonly createWebhook: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<NewWebhook>;
@@ -1275,7 +1275,7 @@ export interface AuditEvent {
 }
 
 export interface AuditStatus {
-  /** on: all responding nodes record events. off: no responding node has events.keepDays. inconsistent: nodes disagree about events.keepDays. unknown: the settings of the other nodes are unknown. */
+  /** on: all responding nodes record events. off: events.keepDays is 0 on all responding nodes. inconsistent: nodes disagree about events.keepDays. unknown: the settings of the other nodes are unknown. */
   readonly state: "on" | "off" | "inconsistent" | "unknown";
   /** The setting of the responding node. */
   readonly keepDays: number;

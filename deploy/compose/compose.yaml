@@ -45,7 +45,6 @@ services:
       SHORTLINK_LIVE_ADDRESS: 0.0.0.0:8084
       SHORTLINK_AUTH_ADMIN_TOKEN_FILE: /data/admin-token
       SHORTLINK_LINKS_PUBLIC_URL: https://${LINKS_HOST:-localhost}
-      SHORTLINK_EVENTS_KEEP_DAYS: '90'
       # The node publishes no port, and Caddy replaces the X-Forwarded-For header of visitors.
       SHORTLINK_REDIRECT_TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7
       # Caddy keeps idle connections for two minutes.

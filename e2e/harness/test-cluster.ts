@@ -23,8 +23,8 @@ export interface ClusterOptions extends Launch {
   readonly replicas?: number;
   /** Node options, as `option=value`. */
   readonly set?: readonly string[];
-  /** Whether `program` is an earlier release, which rejects the options of the audit log. */
-  readonly lacksAuditLog?: boolean;
+  /** Leaves the audit log at its default. It is otherwise off unless `set` enables it, because tests count rows and chunks. */
+  readonly hasAuditLog?: boolean;
   /** The data directory. Defaults to a new temporary directory. */
   readonly data?: string;
   /** Defaults to a free range of ports. */
@@ -79,8 +79,7 @@ export class TestCluster implements AsyncDisposable {
     if (options.demo === true) args.push('--demo');
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
     if (options.hasResp === true) args.push('--resp');
-    // `shortlink dev` enables the audit log. Disable it, as in production, because tests count rows and chunks.
-    const defaults = options.lacksAuditLog === true ? [] : ['events.keepDays=0'];
+    const defaults = options.hasAuditLog === true ? [] : ['events.keepDays=0'];
     for (const setting of new Set([...defaults, ...(options.set ?? [])])) args.push('--set', setting);
     const cluster = new TestCluster({ ...options, data, basePort });
     cluster.#spawnDev(args);

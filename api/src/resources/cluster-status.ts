@@ -187,7 +187,7 @@ const audit = z
   .object({
     state: describedEnum({
       on: 'all responding nodes record events',
-      off: 'no responding node has events.keepDays',
+      off: 'events.keepDays is 0 on all responding nodes',
       inconsistent: 'nodes disagree about events.keepDays',
       unknown: 'the settings of the other nodes are unknown',
     }),

@@ -64,7 +64,7 @@ export const webhookOperations = {
     ...collection,
     method: 'POST',
     summary: 'Create a webhook',
-    description: `The webhook receives the events from now on. Only this response contains its secret. It requires \`events.keepDays\`, and a cluster can have ${webhookLimits.maxWebhooks} webhooks.`,
+    description: `The webhook receives the events from now on. Only this response contains its secret. It requires the audit log, and a cluster can have ${webhookLimits.maxWebhooks} webhooks.`,
     headers: ['idempotencyKey'],
     body: z
       .strictObject({ url, types: types.optional().describe('Defaults to all link events except `link.imported`.') })

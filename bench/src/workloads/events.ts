@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the cost of the audit log: the CPU time of creates with and without events, and the time to read one page of
-// a large log.
+// Measures the cost of the audit log: the CPU time of creates with and without events, the size of an event, and the
+// time to read one page of a large log.
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
@@ -16,6 +16,7 @@ import { httpCreateTarget } from '../shortlink/request-targets.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
+import { gauge, storeBytes, uploadOnce } from '../shortlink/uploads.ts';
 import type { BenchPlan } from './plan.ts';
 
 interface EventsPlan extends BenchPlan {
@@ -107,6 +108,29 @@ export async function benchEventReads(plan: EventsPlan, processes: Processes): P
   if (count !== plan.links) throw new Error(`expected ${plan.links} link.created events, but found ${count}`);
   const exported = `exported ${count} events in ${((performance.now() - startMs) / 1000).toFixed(1)} s`;
   return { text: `${renderTable(['page of 100', 'median ms', 'max ms'], rows)}\n\n${exported}` };
+}
+
+export async function benchEventSize(plan: EventsPlan, processes: Processes): Promise<{ readonly text: string }> {
+  const off = await storedBytes(plan, await start(plan, processes, setups.off, 0));
+  const on = await storedBytes(plan, await start(plan, processes, setups.on, 1));
+  const rows = (['volume', 'chunks'] as const).map((place) => [
+    place,
+    (off[place] / plan.links).toFixed(1),
+    ((on[place] - off[place]) / plan.links).toFixed(1),
+  ]);
+  return { text: renderTable(['stored in', 'bytes per link', 'bytes per event'], rows) };
+}
+
+/** Creates the links, and returns the size of their rows before and after an upload. */
+async function storedBytes(plan: EventsPlan, cluster: TestCluster): Promise<Record<'volume' | 'chunks', number>> {
+  const node = cluster.node(0);
+  await seedLinks(node, plan.links, seed);
+  // A clean stop flushes the memtables.
+  await node.terminate();
+  const volume = storeBytes(node).tables;
+  await node.startUntilReady();
+  await uploadOnce(node);
+  return { volume, chunks: await gauge(node, 'shortlink_node_chunk_bytes_total', 'event="exported"') };
 }
 
 async function start(plan: EventsPlan, processes: Processes, keepDays: number, index: number): Promise<TestCluster> {

@@ -181,7 +181,7 @@ spec:
   drainedNodes:
     - links-2
   events:
-    keepDays: 90
+    keepDays: 365
   fencedNodes:
     - links-1
   image: registry.example.com/shortlink/node:1.0.0

@@ -200,7 +200,6 @@ export class Installation {
       'shards.initial': this.options.shards,
       'objectStore.url': this.stores.objects.url,
       'backup.url': this.stores.backups.url,
-      'events.keepDays': 90,
       'raft.tickMs': 200,
       // With the default limit, the log would still be growing after a century.
       'raft.compactEntries': 200,

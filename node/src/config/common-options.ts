@@ -19,7 +19,6 @@ export const commonOptions: readonly (keyof typeof options)[] = [
   'redirect.trustedProxies',
   'redirect.countryFile',
   'redirect.goLinkDomains',
-  'events.keepDays',
   'objectStore.url',
   'backup.url',
   'backup.intervalMs',

@@ -7,7 +7,7 @@ export const eventOptions = {
   'events.keepDays': {
     field: 'spec.events.keepDays',
     kind: 'int',
-    default: 0,
+    default: 90,
     min: 0,
     max: eventKeepMaxDays,
     unit: 'days',

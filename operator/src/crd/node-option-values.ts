@@ -24,6 +24,7 @@ export const nodeDefaults: Readonly<Partial<Record<string, unknown>>> = { 'spec.
  * pods may run a release that still has it, so these options are always passed. `podHash` ignores the former default.
  */
 export const formerDefaults: Readonly<Record<string, NodeOptionValue>> = {
+  'events.keepDays': 0,
   'links.rejectOwnPath': false,
   'redirect.statusWithQuery': false,
 };

@@ -946,7 +946,7 @@ export const shortLinkClusterSchema: Schema = {
             "keepDays": {
               "type": "integer",
               "format": "int32",
-              "default": 0,
+              "default": 90,
               "minimum": 0,
               "maximum": 3650
             }

@@ -47,10 +47,9 @@ describe('a cluster of release 0.10', () => {
   });
 
   it('passes the former default that it stores, which its nodes would otherwise lose after an upgrade', () => {
-    expect(optionVariables(inputOf('minimal').pod)).toContainEqual({
-      name: 'SHORTLINK_LINKS_REJECT_OWN_PATH',
-      value: 'false',
-    });
+    const variables = optionVariables(inputOf('minimal').pod);
+    expect(variables).toContainEqual({ name: 'SHORTLINK_LINKS_REJECT_OWN_PATH', value: 'false' });
+    expect(variables).toContainEqual({ name: 'SHORTLINK_EVENTS_KEEP_DAYS', value: '0' });
   });
 
   it('gets a new option as an environment variable, which its nodes ignore', () => {

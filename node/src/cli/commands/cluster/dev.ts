@@ -119,7 +119,7 @@ async function nodesToRun(values: Values, io: Io): Promise<readonly DevNode[]> {
     data: values.data,
     indexes: missing,
     basePort: values['base-port'],
-    settings: existing.length === 0 ? withAuditLog(settings, io) : settings,
+    settings,
     regions,
   };
   const planned = planNodes(existing, plan, io);
@@ -172,11 +172,4 @@ function settingsOf(values: Values, io: Io): GivenOptions {
   const url = values['object-store'];
   if (url !== undefined) settings.set('objectStore.url', url);
   return settings;
-}
-
-/** Enables the audit log of a new cluster, unless the user has configured it. */
-function withAuditLog(settings: GivenOptions, io: Io): GivenOptions {
-  return io.env['SHORTLINK_EVENTS_KEEP_DAYS'] === undefined
-    ? new Map([['events.keepDays', 30], ...settings])
-    : settings;
 }

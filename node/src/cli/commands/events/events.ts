@@ -29,7 +29,7 @@ export const eventsCommand = command({
   path: ['events'],
   summary: 'List, export or follow the audit log',
   details: [
-    'Prints all matching events. Requires the admin scope or the auditor role, and events.keepDays on the nodes.',
+    'Prints all matching events. Requires the admin scope or the auditor role.',
     'With --output ndjson, the cursor after the last event is printed to standard error. Pass it as --cursor, with the same filters, to continue from there.',
   ],
   args: [],
