@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds, lists and transfers the aliases of a link.
 import type { Link, Methods } from './api.gen.ts';
-import { defaultDomain, joinCode, splitCode } from './codes.ts';
-import { aliasedPath, aliasUrl, isAliasUrl } from './link-aliases.gen.ts';
+import { defaultDomain, splitCode } from './codes.ts';
+import { aliasedCode, aliasUrl, isAliasUrl } from './link-aliases.gen.ts';
 import { liveStatuses } from './link-status.gen.ts';
 
 type Target = Pick<Link, 'code' | 'creatorId'>;
@@ -37,7 +37,10 @@ export async function remainingAliases(
 ): Promise<readonly string[]> {
   const page = await api.searchLinks({ q: aliasUrl(''), status: liveStatuses, limit: 1000 }).catch(() => undefined);
   const warnings = (page?.links ?? [])
-    .filter(({ url, domain }) => isAliasUrl(url) && codes.has(joinCode(aliasedPath(url), domain)))
+    .filter(({ url, domain }) => {
+      const target = aliasedCode(url, domain);
+      return target !== undefined && codes.has(target);
+    })
     .filter(({ code, creatorId }) => creatorId !== owner && !codes.has(code))
     .map(({ code, creatorId }) => `the alias ${code} still belongs to ${creatorId}`);
   const isComplete = page?.complete === true && page.nextCursor === undefined;

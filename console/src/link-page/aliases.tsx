@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the aliases of a link, and the target of an alias.
 import type { Api } from '@shortlink/client';
-import { joinCode } from '@shortlink/client/codes.ts';
-import { aliasedPath } from '@shortlink/client/link-aliases.gen.ts';
 import { listAliases } from '@shortlink/client/link-aliases.ts';
 import { Fragment } from 'preact';
 import type { VNode } from 'preact';
@@ -48,13 +46,13 @@ export function AliasList({ link: { code, creatorId } }: Props): VNode | null {
 }
 
 /** A link that became an alias keeps its earlier clicks. */
-export function AliasStatistics({ link }: Props): VNode {
-  const { code, url, domain } = link;
+export function AliasStatistics({ link, target }: Props & { readonly target: string }): VNode {
+  const { code } = link;
   const { data } = useQuery(code, async (options) => api.getClicks({ code }, options));
   return (
     <>
       <Empty icon="chart" title="This link is an alias">
-        Its visitors continue to <PageLink code={joinCode(aliasedPath(url), domain)} />, which counts their clicks.
+        Its visitors continue to <PageLink code={target} />, which counts their clicks.
       </Empty>
       {data !== undefined && data.total > 0 && <LinkStatistics link={link} canEdit={false} />}
     </>

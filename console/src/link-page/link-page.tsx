@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
+import { aliasedCode } from '@shortlink/client/link-aliases.gen.ts';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { shortUrl, withoutScheme } from '../addresses/short-url.ts';
@@ -104,7 +104,8 @@ function Details(state: LinkState): VNode {
 }
 
 function Analytics({ link, removal }: LinkState): VNode {
-  if (isAliasUrl(link.url)) return <AliasStatistics link={link} />;
+  const target = aliasedCode(link.url, link.domain);
+  if (target !== undefined) return <AliasStatistics link={link} target={target} />;
   if (removal?.action === 'deleted')
     return (
       <Empty icon="chart" title="No statistics in the trash">

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows a destination as a short text and chips for its campaign.
-import { aliasedPath, isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
+import { parseLinkUrl } from '@shortlink/client/link-aliases.gen.ts';
 import type { VNode } from 'preact';
 import { withoutScheme } from '../addresses/short-url.ts';
 import { readableUrl } from '../text/readable-url.ts';
@@ -9,11 +9,12 @@ import { campaignHref, untagged, utmNames, utmValuesOf } from './utm.ts';
 import type { UtmName } from './utm.ts';
 
 export function DestinationText({ url }: { readonly url: string }): VNode {
+  const parsed = parseLinkUrl(url);
   return (
     <span class="destination truncate muted" title={readableUrl(url)}>
       <Icon name="redirect" />
-      {isAliasUrl(url)
-        ? `Alias of /${aliasedPath(url)}`
+      {parsed.kind === 'alias'
+        ? `Alias of /${parsed.path}`
         : withoutScheme(readableUrl(untagged(url))).replace(/^www\./, '')}
     </span>
   );

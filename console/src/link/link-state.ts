@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loads a link, and determines whether it redirects.
 import type { Api } from '@shortlink/client';
-import { aliasedPath } from '@shortlink/client/link-aliases.gen.ts';
+import { parseLinkUrl } from '@shortlink/client/link-aliases.gen.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { isDomainRemoved } from '../state/domains.ts';
 import { formatDate, formatTime, plural } from '../text/format.ts';
@@ -81,8 +81,9 @@ function obstacleOf(link: Api.Link, domains: readonly Api.Domain[]): Obstacle | 
     };
   if (disabled) return { label: 'Disabled', explanation: 'This link is disabled and does not redirect.' };
   const label = targetProblem(link);
-  if (label !== undefined)
-    return { label, explanation: `This alias leads to /${aliasedPath(link.url)}, which is not active.` };
+  const parsed = parseLinkUrl(link.url);
+  if (label !== undefined && parsed.kind === 'alias')
+    return { label, explanation: `This alias leads to /${parsed.path}, which is not active.` };
   if (validFrom !== undefined && Date.parse(validFrom) > Date.now())
     return { label: 'Scheduled', explanation: `This link starts to redirect on ${formatTime(validFrom)}.` };
   if (maxVisits === undefined || usedVisits < maxVisits) return undefined;

@@ -6,7 +6,7 @@
 import type { ImportedLink, ImportResult, Link, Methods } from '@shortlink/client/api.gen.ts';
 import { hasBooleanRestriction } from '@shortlink/client/boolean-options.gen.ts';
 import { joinCode, splitCode } from '@shortlink/client/codes.ts';
-import { aliasedPath, aliasUrl, isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
+import { aliasedCode, aliasUrl, isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import { relativeProblem, unknownOrigin } from '../fields/destinations.ts';
 import { pathCode } from '../fields/link-names.ts';
 import type { Problem } from '../model/messages.ts';
@@ -71,7 +71,8 @@ export class Aliases {
   }
 
   #namedBy({ url = '', domain }: ImportedLink, isOwnHost: boolean): string | undefined {
-    if (isAliasUrl(url)) return joinCode(aliasedPath(url), domain);
+    const aliased = aliasedCode(url, domain);
+    if (aliased !== undefined) return aliased;
     const host = /^https?:\/\/([^/?#]*)/i.exec(url)?.[1];
     const configured = host === undefined ? undefined : this.#domains.of(host);
     if ((configured === undefined && !isOwnHost && !url.startsWith('/')) || !URL.canParse(url, unknownOrigin))

@@ -2,8 +2,8 @@
 // Converts the pages of an export to static entries. An alias gets the entry of its target, which may be on any page, so
 // the aliases wait for a second pass. Only they are kept in memory.
 import type { ExportedLink } from '@shortlink/client/api.gen.ts';
-import { joinCode, splitCode } from '@shortlink/common/domains.ts';
-import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { splitCode } from '@shortlink/common/domains.ts';
+import { aliasedCode, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { staticEntry } from './static-entry.ts';
 import type { StaticEntry } from './static-entry.ts';
 
@@ -18,9 +18,9 @@ export class StaticEntries {
     const entries = new Map<string, StaticEntry>();
     for (const link of links) {
       const entry = staticEntry(link, Date.now());
-      if (entry.kind === 'redirect' && isAliasUrl(entry.url))
-        this.#aliases.set(link.code, joinCode(aliasedPath(entry.url), link.domain));
-      else entries.set(link.code, entry);
+      const target = entry.kind === 'redirect' ? aliasedCode(entry.url, link.domain) : undefined;
+      if (target === undefined) entries.set(link.code, entry);
+      else this.#aliases.set(link.code, target);
     }
     return entries;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { matchingRule } from '../../services/links/visit/choose-destination.ts';
+import { matchingRule } from '../../services/links/visit/link-gate.ts';
 import { browser, outcomeOf, startRedirects } from './testing/redirect-fixture.ts';
 
 const a = 'https://example.org/a';

@@ -38,12 +38,15 @@ function batcher(groupOf: (code: string) => number = () => 0, now: Resolver['now
     () => events.push('written'),
   );
   const add = (codes: string): boolean[] =>
-    [...codes].map((code) =>
-      made.add(code, ({ kind }) => {
+    [...codes].map((code) => {
+      const done = ({ kind }: Resolution): void => {
         events.push(`respond ${code}`);
         kinds.push(kind);
-      }),
-    );
+      };
+      const known = made.now(code);
+      if (known !== undefined) done(known);
+      return known !== undefined || made.add(code, done);
+    });
   const respond = async (i: number): Promise<void> => {
     calls[i]?.respond();
     await nextTurn();
@@ -122,11 +125,12 @@ test.each(['now', 'groupOf'])(
       (code) => fail('groupOf', code) ?? 0,
       (code) => fail('now', code),
     );
-    expect(add('xax')).toEqual([true, true, true]);
+    const isAnswered = method === 'now';
+    expect(add('xax')).toEqual([isAnswered, true, isAnswered]);
     expect(errors).toEqual([error]);
     await nextTurn();
     await respond(0);
-    expect(kinds).toEqual(['unavailable', 'unavailable', 'notFound']);
+    expect(kinds).toEqual(isAnswered ? ['unavailable', 'unavailable', 'notFound'] : ['notFound']);
     add('x');
     expect(errors).toEqual([error, error]);
   },

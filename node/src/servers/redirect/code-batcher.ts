@@ -78,26 +78,29 @@ export class CodeBatcher {
     this.#afterResponses = afterResolved;
   }
 
-  /**
-   * Resolves a code, and calls `done` synchronously if possible. Returns false, without calling `done`, if too many
-   * codes are waiting.
-   */
-  add(code: string, done: (resolution: Resolution) => void): boolean {
-    const { resolver } = this.#options;
+  /** Returns the resolution of a code if it is known without waiting. */
+  now(code: string): Resolution | undefined {
     let known: Resolution | undefined;
-    let key = 0;
     try {
-      known = resolver.now?.(code);
-      if (known === undefined) key = resolver.groupOf(code);
+      known = this.#options.resolver.now?.(code);
     } catch (error) {
       this.#report(error);
       known = unavailable;
     }
-    if (known !== undefined) {
-      if (known.kind === 'impossibleCode' || known.kind === 'unavailable') this.#unleased++;
-      else this.#leased++;
-      done(known);
-      return true;
+    if (known === undefined) return undefined;
+    if (known.kind === 'impossibleCode' || known.kind === 'unavailable') this.#unleased++;
+    else this.#leased++;
+    return known;
+  }
+
+  /** Resolves a code in a later batch. Returns false, without calling `done`, if it cannot be queued. */
+  add(code: string, done: (resolution: Resolution) => void): boolean {
+    let key: number;
+    try {
+      key = this.#options.resolver.groupOf(code);
+    } catch (error) {
+      this.#report(error);
+      return false;
     }
     let group = this.#groups.get(key);
     if (group === undefined) {

@@ -6,12 +6,11 @@ import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { DomainTable } from './domain-table.ts';
 import { RequestReader } from './request-reader.ts';
-import { Responder } from './responder.ts';
-import type { ResponderContext } from './responder.ts';
+import { respond } from './responder.ts';
+import type { Client, ResponderContext, Slot } from './responder.ts';
 import type { PageStatus } from './responses.ts';
-import { abandon, memoryOf } from './slot.ts';
-import type { Slot } from './slot.ts';
 import { textOf } from './visit-queue.ts';
+import type { RequestHead } from './visit-queue.ts';
 
 export interface ConnectionLimits {
   /** The maximum pending requests per connection. At this limit, the server stops reading. */
@@ -35,6 +34,9 @@ export interface ConnectionContext extends ResponderContext {
 
 /** A lookup in the link cache is faster than this, and one in a chunk is slower. */
 const slowLookupMs = 0.025;
+/** The objects of a pending request, and its form. */
+const overheadBytes = 2048;
+const noHead: RequestHead = { bytes: Buffer.alloc(0), start: 0, end: 0 };
 
 /**
  * One client connection. It responds in request order, and sends all responses that become ready in one event loop
@@ -43,7 +45,7 @@ const slowLookupMs = 0.025;
 export class Connection {
   readonly #socket: Socket;
   readonly #context: ConnectionContext;
-  readonly #responder: Responder;
+  readonly #client: Client;
   readonly #reader = new RequestReader();
   #slots: Slot[] = [];
   #closing = false;
@@ -60,7 +62,7 @@ export class Connection {
   constructor(socket: Socket, context: ConnectionContext) {
     this.#socket = socket;
     this.#context = context;
-    this.#responder = new Responder(socket, context, (slot, response) => this.#send(slot, response));
+    this.#client = { socket, context, send: (slot, response) => this.#send(slot, response) };
     this.#sinceMs = context.monotonicMs();
     socket.on('data', (chunk) => {
       if (this.#closing) return;
@@ -168,13 +170,21 @@ export class Connection {
       requests++;
       const close = !head.keepAlive || this.#context.isDraining();
       const domain = domains?.find(bytes, head.host, head.hostEnd);
-      const { code: path, isHead, form } = head;
+      const { code: path, isHead, isPrefetch, form } = head;
       const end = head.end - (form?.length ?? 0);
-      const slot: Slot = { path, head: { bytes, start, end }, isHead, close, domain, form, response: undefined };
+      const slot: Slot = {
+        path,
+        head: { bytes, start, end },
+        isHead,
+        isPrefetch,
+        close,
+        domain,
+        form,
+        response: undefined,
+      };
       this.#slots.push(slot);
       if (close) this.#closing = true;
-      if (head.isPrefetch) this.#responder.declinePrefetch(slot);
-      else this.#responder.lookUp(slot);
+      respond(this.#client, slot);
     }
     if (this.#ended) this.#close();
     // The head timeout starts at the first byte of the request head. Further bytes do not extend that timeout, and
@@ -241,5 +251,24 @@ export class Connection {
     this.#reading = true;
     this.#socket.resume();
     this.#read(true);
+  }
+}
+
+/** A request keeps the whole buffer in which it arrived, and shares it with its neighbours. */
+function memoryOf(slots: readonly Slot[]): number {
+  let bytes = 0;
+  let counted: Buffer | undefined;
+  for (const { head, response = '' } of slots) {
+    bytes += overheadBytes + response.length + (head.bytes === counted ? 0 : head.bytes.length);
+    counted = head.bytes;
+  }
+  return bytes;
+}
+
+/** Frees the input of requests that will get no response. Their lookups may refer to the slots for much longer. */
+function abandon(slots: readonly Slot[]): void {
+  for (const slot of slots) {
+    slot.head = noHead;
+    slot.form = undefined;
   }
 }

@@ -7,13 +7,7 @@ import { acceptsForm } from '../../services/links/visit/link-gate.ts';
 import type { Resolution } from '../../services/links/visit/redirect.ts';
 import { escapeMarkup } from './page-template.ts';
 import type { Page } from './page-template.ts';
-import type { Slot } from './slot.ts';
 import { relativeUrlOf } from './target.ts';
-
-/** Returns the path of the link whose preview the request asks for, if its domain has preview pages. */
-export function previewedPath({ path, domain, form }: Slot): string | undefined {
-  return domain?.previewPage === true && form === undefined && path.endsWith('+') ? path.slice(0, -1) : undefined;
-}
 
 /** Returns undefined unless the link is active and unrestricted. */
 export function previewPage({ code, resolution }: Match, head: string): Page | undefined {

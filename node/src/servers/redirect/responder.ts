@@ -1,37 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Looks up the link of each request on a connection, and chooses the response.
+// Responds to one request. `PendingVisit` runs `decideVisit` until it has an outcome, and performs the lookups that the
+// decision asks for. `render` then counts the outcome, and turns it into a response.
 import type { Socket } from 'node:net';
-import { unescape } from 'node:querystring';
-import type { DomainSite } from '@shortlink/common/domain-site.ts';
-import { joinCode } from '@shortlink/common/domains.ts';
-import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { isRedirectStatus, uncachedOptionOf } from '@shortlink/common/link-attributes.ts';
-import { withRequestPath } from '@shortlink/common/url-template.ts';
-import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
 import type { MissReason } from '../../services/attention/record/misses.ts';
 import { fallbackRevision } from '../../services/click-storage/click-series.ts';
-import { isCodePath } from '../../services/links/fields/link-codes.ts';
-import { findLink, isAlias, repairedPath } from '../../services/links/visit/find-link.ts';
-import type { LinkQuery, Match } from '../../services/links/visit/find-link.ts';
-import { acceptsForm } from '../../services/links/visit/link-gate.ts';
 import type { GateOutcome, LinkGate } from '../../services/links/visit/link-gate.ts';
-import { isBlockedLink } from '../../services/links/visit/redirect.ts';
 import type { Resolution } from '../../services/links/visit/redirect.ts';
-import { readyPath } from '../shared/ready-route.ts';
-import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { CodeBatcher } from './code-batcher.ts';
-import { removedDomain } from './domain-table.ts';
+import { decideVisit, notFound } from './decide-visit.ts';
+import type { LinkWithOptions, Outcome, Visit, VisitRequest, VisitSettings } from './decide-visit.ts';
 import { fieldsOf } from './form-pages.ts';
-import { openSearchPath } from './go-link-pages.ts';
-import type { GoLinks } from './go-link-pages.ts';
 import type { MissLimiter } from './miss-limiter.ts';
-import { previewedPath, previewPage } from './preview-page.ts';
 import type { Responses } from './responses.ts';
-import type { Slot } from './slot.ts';
-import { rawPathOf, relativeUrlOf } from './target.ts';
 import { textOf } from './visit-queue.ts';
 import type { RequestHead, VisitedLink } from './visit-queue.ts';
-import type { VisitorPages } from './visitor-pages.ts';
 
 /** Request results, as labelled in the metrics. */
 export type RedirectResult =
@@ -52,11 +35,9 @@ export type OnVisit = (code: string, link: VisitedLink, socket: Socket, head: Re
 /** Called for each visitor who is turned away by a link, or requests an unknown code. */
 export type OnMiss = (code: string, reason: MissReason, socket: Socket, head: RequestHead) => void;
 
-export interface ResponderContext {
+export interface ResponderContext extends VisitSettings {
   readonly batcher: CodeBatcher;
-  readonly goLinks?: GoLinks | undefined;
   readonly responses: Responses;
-  readonly pages: VisitorPages;
   readonly count: (result: RedirectResult) => void;
   /** The status of links that only forward the query, and have no status of their own. */
   readonly queryStatus?: number | undefined;
@@ -68,269 +49,209 @@ export interface ResponderContext {
    */
   readonly gate?: Pick<LinkGate, 'decide'> | undefined;
   readonly misses?: MissLimiter | undefined;
-  readonly readiness?: SharedReadiness | undefined;
   readonly onError?: (error: unknown) => void;
 }
 
-type Send = (slot: Slot, response: string) => void;
-
-function associationFile(site: DomainSite, path: string): string | undefined {
-  if (path === '.well-known/apple-app-site-association') return site.appleAppSiteAssociation;
-  return path === '.well-known/assetlinks.json' ? site.assetLinks : undefined;
+/** A request's position in the response order. `response` is set when it is ready. */
+export interface Slot extends VisitRequest {
+  head: RequestHead;
+  readonly isHead: boolean;
+  readonly close: boolean;
+  form?: string | undefined;
+  response: string | undefined;
 }
 
-export class Responder {
-  readonly #socket: Socket;
-  readonly #context: ResponderContext;
-  readonly #send: Send;
+/** The connection on which a request arrived. */
+export interface Client {
+  readonly socket: Socket;
+  readonly context: ResponderContext;
+  readonly send: (slot: Slot, response: string) => void;
+}
 
-  constructor(socket: Socket, context: ResponderContext, send: Send) {
-    this.#socket = socket;
-    this.#context = context;
-    this.#send = send;
+type OutcomeOf<Kind> = Extract<Outcome, { readonly kind: Kind }>;
+
+const unavailable = { kind: 'unavailable' } as const;
+
+/** Sends the response to a request, synchronously if possible. */
+export function respond(client: Client, slot: Slot): void {
+  new PendingVisit(client, slot).run();
+}
+
+class PendingVisit implements Visit {
+  readonly client: Client;
+  readonly request: Slot;
+  /** Most visits look up one code, and so need no map. A resolution is undefined until it arrives. */
+  #firstCode: string | undefined;
+  #first: Resolution | undefined;
+  #others: Map<string, Resolution | undefined> | undefined;
+  #evaluation: GateOutcome | 'pending' | undefined;
+
+  constructor(client: Client, request: Slot) {
+    this.client = client;
+    this.request = request;
   }
 
-  /**
-   * A browser reuses a successful prefetch, so the visit would never be counted. After an error, it requests the link
-   * again. The status is not 503, which proxies treat as a failure of the node.
-   */
-  declinePrefetch(slot: Slot): void {
-    const { count, responses } = this.#context;
-    count('prefetch');
-    this.#send(slot, responses.page(403, slot));
+  get settings(): ResponderContext {
+    return this.client.context;
   }
 
-  lookUp(slot: Slot): void {
-    const { batcher, misses, readiness, responses } = this.#context;
-    const { path, domain } = slot;
-    if (path === readyPath && readiness !== undefined && slot.form === undefined) {
-      const [, query = ''] = /^[^ ]+ [^ ?]+\?([^ ]*)/.exec(textOf(slot.head)) ?? [];
-      return this.#send(slot, responses.readiness(readiness.status(query), slot));
+  run(): void {
+    const outcome = decideVisit(this);
+    if (outcome.kind !== 'pending') this.client.send(this.request, render(this, outcome));
+  }
+
+  blockedMs(): number {
+    // A visitor whose options have been evaluated may already have used a limited visit.
+    if (this.#evaluation !== undefined) return 0;
+    return this.settings.misses?.waitMs(this.client.socket, this.request.head) ?? 0;
+  }
+
+  resolve(code: string): Resolution | undefined {
+    if (code === this.#firstCode) return this.#first;
+    if (this.#others?.has(code) === true) return this.#others.get(code);
+    const resolution = this.settings.batcher.now(code) ?? this.#lookUp(code);
+    this.#remember(code, resolution);
+    return resolution;
+  }
+
+  evaluate(code: string, link: LinkWithOptions, remainder: string | undefined): GateOutcome | undefined {
+    if (this.#evaluation === undefined) {
+      const { head, form } = this.request;
+      const needsAddress = link.options.rules !== undefined || form !== undefined;
+      const result = this.settings.gate?.decide(link, {
+        code,
+        remainder,
+        head: textOf(head),
+        peerAddress: needsAddress ? (this.client.socket.remoteAddress ?? '') : '',
+        form: form === undefined ? undefined : fieldsOf(form),
+      });
+      this.#evaluation = result instanceof Promise ? 'pending' : (result ?? unavailable);
+      if (result instanceof Promise) void this.#resumeAfter(result);
     }
-    // This precedes the miss limit, because Apple and Google fetch the files of all domains from the same networks.
-    const file = domain?.site && associationFile(domain.site, path);
-    if (file !== undefined && slot.form === undefined) return this.#send(slot, responses.json(file, slot));
-    if (misses !== undefined && this.#rejectIfBlocked(slot)) return;
-    if (domain === removedDomain) return this.#notFound(slot);
-    // If case is ignored, a template needs a miss for each spelling. Look them up together, to wait for only one read.
-    if (!isCodePath(path) || (this.#ignoresCase(slot) && path.includes('/'))) return this.#search(slot);
-    const code = joinCode(path, domain?.name);
-    const respond = (resolution: Resolution): void => {
-      if (resolution.kind === 'notFound' || resolution.kind === 'impossibleCode' || resolution.kind === 'unavailable')
-        this.#search(slot, resolution);
-      else this.#respond(slot, code, resolution);
-    };
-    if (!batcher.add(code, respond)) this.#withoutRedirect(slot, { kind: 'unavailable' });
+    return this.#evaluation === 'pending' ? undefined : this.#evaluation;
   }
 
-  #ignoresCase({ domain }: Slot): boolean {
-    return domain?.caseInsensitive === true || this.#context.goLinks?.has(domain) === true;
-  }
-
-  /** Handles a path that may not be the exact code of a link. `exact` is its resolution, if that is already known. */
-  #search(slot: Slot, exact?: Resolution): void {
-    const { batcher, goLinks, responses } = this.#context;
-    const { path, head, domain } = slot;
-    if (goLinks?.has(domain) === true && path === openSearchPath && slot.form === undefined)
-      return this.#send(slot, responses.openSearch(goLinks.openSearch(textOf(head), domain), slot));
-    const rawPath = path.includes('/') ? rawPathOf(textOf(head)) : '';
-    const query = { path, rawPath, domain: domain?.name, ignoresCase: this.#ignoresCase(slot), exact };
-    findLink(batcher, query, (match) => {
-      const previewed =
-        match.resolution.kind === 'notFound' || match.remainder !== undefined ? previewedPath(slot) : undefined;
-      if (previewed === undefined && slot.form === undefined) this.#reportMiss(slot, match);
-      if (previewed === undefined) this.#respond(slot, match.code, match.resolution, match.remainder);
-      else this.#preview(slot, { ...query, path: previewed, exact: undefined }, match);
+  /** Starts a lookup. It has a result at once only if too many lookups are waiting. */
+  #lookUp(code: string): Resolution | undefined {
+    const isQueued = this.settings.batcher.add(code, (resolution) => {
+      this.#remember(code, resolution);
+      if (this.request.response === undefined && !this.client.socket.destroyed) this.run();
     });
+    return isQueued ? undefined : unavailable;
   }
 
-  /**
-   * `usual` is the result on a domain without preview pages. If it is a template, it keeps only the paths that it would
-   * also receive without the plus sign, so that it cannot capture another link's preview.
-   */
-  #preview(slot: Slot, query: LinkQuery, usual: Match): void {
-    const { batcher, count, pages, responses } = this.#context;
-    findLink(batcher, query, (match) => {
-      if (this.#socket.destroyed || this.#rejectIfBlocked(slot)) return;
-      if (match.resolution.kind === 'unavailable') return this.#withoutRedirect(slot, match.resolution);
-      const isTemplate = usual.remainder !== undefined;
-      if (isTemplate && (match.code === usual.code || match.code === ''))
-        return this.#respond(slot, usual.code, usual.resolution, usual.remainder);
-      const head = textOf(slot.head);
-      const page = previewPage(match, head);
-      if (page === undefined)
-        return isTemplate ? this.#notFound(slot) : this.#respond(slot, usual.code, usual.resolution);
-      if (isAlias(match.resolution)) return this.#forward(slot, match.resolution.url, '', '+');
+  #remember(code: string, resolution: Resolution | undefined): void {
+    this.#firstCode ??= code;
+    if (code === this.#firstCode) this.#first = resolution;
+    else (this.#others ??= new Map()).set(code, resolution);
+  }
+
+  async #resumeAfter(evaluation: Promise<GateOutcome>): Promise<void> {
+    this.#evaluation = await evaluation.catch((error: unknown) => {
+      this.settings.onError?.(error);
+      return unavailable;
+    });
+    this.run();
+  }
+}
+
+function render(visit: PendingVisit, outcome: Outcome): string {
+  const { request: slot, settings } = visit;
+  const { count, pages, responses } = settings;
+  switch (outcome.kind) {
+    case 'redirect':
+      return renderRedirect(visit, outcome) ?? render(visit, notFound(visit));
+    case 'admitted':
+      return renderAdmitted(visit, outcome) ?? render(visit, notFound(visit));
+    case 'alias': {
+      const response = responses.temporaryRedirect(outcome.url, slot);
+      if (response !== undefined) count('found');
+      return response ?? render(visit, notFound(visit));
+    }
+    case 'gone':
+      return renderGone(visit, outcome);
+    case 'notFound':
+      return renderNotFound(visit, outcome);
+    case 'preview':
       count('preview');
-      this.#send(slot, responses.preview(pages.render(page, head, slot.domain), slot));
-    });
-  }
-
-  #respond(slot: Slot, code: string, resolution: Resolution, remainder?: string): void {
-    if (this.#socket.destroyed) return;
-    const { count, onVisit, responses, misses } = this.#context;
-    // Check the miss limit again, because pipelined requests all pass the check in `lookUp` before any of them is
-    // known to be a miss.
-    if (misses !== undefined && this.#rejectIfBlocked(slot)) return;
-    if ((resolution.kind === 'found' || resolution.kind === 'stale') && slot.form === undefined) {
-      if (isAliasUrl(resolution.url)) return this.#forward(slot, resolution.url, remainder);
-      const response =
-        resolution.kind === 'found'
-          ? responses.redirect(resolution.url, resolution.expiresAtMs, slot.close)
-          : responses.staleRedirect(resolution.url, resolution.ageMs, slot.close);
-      if (response !== undefined) {
-        count(resolution.kind);
-        onVisit?.(code, resolution, this.#socket, slot.head);
-        return this.#send(slot, response);
-      }
+      return responses.preview(pages.render(outcome.page, textOf(slot.head), slot.domain), slot);
+    case 'askPassword':
+    case 'wrongPassword':
+    case 'confirm':
+      count('form');
+      return responses.form(outcome.kind, pages.add(outcome.kind, slot), outcome.formId);
+    case 'tooManyAttempts': {
+      count('rateLimited');
+      const { kind, retryAfterMs, formId } = outcome;
+      return responses.form(kind, { ...pages.add(kind, slot), retryAfterMs }, formId);
     }
-    if (resolution.kind === 'conditional' && (slot.form === undefined || acceptsForm(resolution))) {
-      if (!isAliasUrl(resolution.url)) return this.#evaluate(slot, code, resolution, remainder);
-      return this.#unlessBlocked(slot, resolution.url, () => this.#evaluate(slot, code, resolution, remainder));
-    }
-    if (resolution.kind === 'gone') {
-      if (resolution.aliasUrl === undefined) return this.#gone(slot, code, resolution);
-      return this.#unlessBlocked(slot, resolution.aliasUrl, () => this.#gone(slot, code, resolution));
-    }
-    if (resolution.kind === 'unavailable') return this.#withoutRedirect(slot, resolution);
-    this.#notFound(slot, resolution.kind === 'notFound' && resolution.reason === 'blocked' ? 'blocked' : undefined);
+    case 'rateLimited':
+      count('rateLimited');
+      return responses.page(429, { ...pages.add('rateLimited', slot), retryAfterMs: outcome.retryAfterMs });
+    case 'unavailable':
+      count('unavailable');
+      return responses.page(503, pages.add('unavailable', slot));
+    case 'prefetch':
+      // A browser reuses a successful prefetch, so the visit would never be counted. After an error, it requests the
+      // link again. The status is not 503, which proxies treat as a failure of the node.
+      count('prefetch');
+      return responses.page(403, slot);
+    case 'readiness':
+      return responses.readiness(outcome.status, slot);
+    case 'json':
+      return responses.json(outcome.text, slot);
+    case 'openSearch':
+      return responses.openSearch(outcome.text, slot);
   }
+}
 
-  /** The rules, template and fallback URL of an alias bypass its target, but must not bypass a block of it. */
-  #unlessBlocked(slot: Slot, aliasUrl: string, respond: () => void): void {
-    const check = (target: Resolution): void => {
-      if (this.#socket.destroyed) return;
-      if (target.kind === 'unavailable' && target.isUnblocked !== true) return this.#withoutRedirect(slot, target);
-      return isBlockedLink(target) ? this.#notFound(slot, 'blocked') : respond();
-    };
-    const code = joinCode(aliasedPath(aliasUrl), slot.domain?.name);
-    if (!this.#context.batcher.add(code, check)) check({ kind: 'unavailable' });
-  }
+/** Returns undefined, and counts nothing, if the URL is unsafe in a header. */
+function renderRedirect(visit: PendingVisit, { code, link }: OutcomeOf<'redirect'>): string | undefined {
+  const { request: slot, client } = visit;
+  const { count, onVisit, responses } = client.context;
+  const response =
+    link.kind === 'found'
+      ? responses.redirect(link.url, link.expiresAtMs, slot.close)
+      : responses.staleRedirect(link.url, link.ageMs, slot.close);
+  if (response === undefined) return undefined;
+  count(link.kind);
+  onVisit?.(code, link, client.socket, slot.head);
+  return response;
+}
 
-  #reportMiss(slot: Slot, { code, resolution, removedPrefix }: Match): void {
-    const { onMiss } = this.#context;
-    if (resolution.kind !== 'notFound') return;
-    if (removedPrefix !== undefined) return onMiss?.(removedPrefix.code, removedPrefix.reason, this.#socket, slot.head);
-    if (resolution.reason === 'disabled') return onMiss?.(code, 'disabled', this.#socket, slot.head);
-    const repaired = repairedPath(slot.path);
-    if (resolution.reason === 'blocked' || !isCodePath(repaired)) return;
-    const path = this.#ignoresCase(slot) ? repaired.toLowerCase() : repaired;
-    onMiss?.(joinCode(path, slot.domain?.name), 'unknown', this.#socket, slot.head);
-  }
+/** Like `renderRedirect`, for a link with options. */
+function renderAdmitted(visit: PendingVisit, { code, link, to }: OutcomeOf<'admitted'>): string | undefined {
+  const { request: slot, client } = visit;
+  const { count, onVisit, queryStatus, responses } = client.context;
+  const { ageMs, options } = link;
+  const status = ageMs === undefined ? options.redirectStatus || queryStatus : undefined;
+  const response =
+    isRedirectStatus(status) && uncachedOptionOf(options) === undefined
+      ? responses.redirect(to.url, link.expiresAtMs, slot.close, status)
+      : responses.temporaryRedirect(to.url, slot, ageMs);
+  if (response === undefined) return undefined;
+  count(ageMs === undefined ? 'found' : 'stale');
+  const { destination: url, ruleUrl } = to;
+  const linkUrl = options.rules === undefined && url === link.url ? undefined : link.url;
+  if (to.isRepeat !== true) onVisit?.(code, { ...link, url, ruleUrl, linkUrl }, client.socket, slot.head);
+  return response;
+}
 
-  /**
-   * Redirects a visitor of an alias to the short URL of its target, where the visit is checked and counted. That URL is
-   * resolved first, because a longer code or a repair could lead it to another link, or back to an alias.
-   */
-  #forward(slot: Slot, url: string, remainder = '', suffix = ''): void {
-    const { batcher, count, responses } = this.#context;
-    const target = aliasedPath(url);
-    const domain = slot.domain?.name;
-    const rawPath = remainder === '' ? encodeURI(target) : `${encodeURI(target)}/${remainder}`;
-    const path = unescape(rawPath)
-      .normalize()
-      .replace(/(?<!\/)\/+$/, '');
-    const query = { path, rawPath, domain, ignoresCase: this.#ignoresCase(slot), exact: undefined };
-    findLink(batcher, query, ({ code, resolution }) => {
-      if (this.#socket.destroyed) return;
-      if (resolution.kind === 'unavailable') return this.#withoutRedirect(slot, resolution);
-      const response = responses.temporaryRedirect(relativeUrlOf(rawPath + suffix, textOf(slot.head)), slot);
-      if (code !== joinCode(target, domain) || isAlias(resolution) || response === undefined)
-        return this.#notFound(slot);
-      count('found');
-      this.#send(slot, response);
-    });
-  }
+function renderGone({ request: slot, client }: PendingVisit, { code, reason, expiredUrl }: OutcomeOf<'gone'>): string {
+  const { count, onMiss, onVisit, pages, responses } = client.context;
+  count('gone');
+  const redirect = expiredUrl && responses.temporaryRedirect(expiredUrl, slot);
+  if (redirect)
+    onVisit?.(code, { createRevision: fallbackRevision, creatorId: '', url: expiredUrl }, client.socket, slot.head);
+  else onMiss?.(code, reason, client.socket, slot.head);
+  return redirect ?? responses.page(410, pages.add(reason, slot));
+}
 
-  #notFound(slot: Slot, reason?: 'blocked' | 'scheduled'): void {
-    const { count, goLinks, misses, pages, responses } = this.#context;
-    const { path, head, domain } = slot;
-    misses?.countMiss(path, this.#socket, head);
-    count(slot.form === undefined ? 'notFound' : 'refused');
-    if (slot.form !== undefined) return this.#send(slot, responses.page(405, pages.add('notFound', slot)));
-    const rootUrl = path === '' ? domain?.rootUrl : undefined;
-    const specific = reason === 'blocked' ? reason : goLinks?.has(domain) === true ? goLinks.page(slot) : undefined;
-    const page = pages.add(
-      reason === 'scheduled' && !pages.hidesScheduledLinks ? reason : (specific ?? 'notFound'),
-      slot,
-    );
-    const fallback = specific !== undefined && page.html !== undefined ? undefined : domain?.notFoundUrl;
-    const url = rootUrl ?? (fallback && withRequestPath(fallback, rawPathOf(textOf(head))));
-    this.#send(slot, (url && responses.temporaryRedirect(url, slot)) ?? responses.page(404, page));
-  }
-
-  #evaluate(slot: Slot, code: string, link: ConditionalLink & { readonly ageMs?: number }, remainder?: string): void {
-    const { gate, count, onVisit, responses, onError, queryStatus } = this.#context;
-    const { ageMs, options } = link;
-    const wanted = ageMs === undefined ? options.redirectStatus || queryStatus : undefined;
-    const status = wanted !== undefined && uncachedOptionOf(options) === undefined ? wanted : undefined;
-    const finish = (outcome: GateOutcome): void => {
-      if (outcome.kind === 'gone') return this.#gone(slot, code, outcome);
-      if (outcome.kind === 'scheduled') this.#context.onMiss?.(code, outcome.kind, this.#socket, slot.head);
-      if (outcome.kind !== 'redirect') return this.#withoutRedirect(slot, outcome);
-      if (isAliasUrl(outcome.destination)) return this.#forward(slot, outcome.destination, remainder);
-      const response = isRedirectStatus(status)
-        ? responses.redirect(outcome.url, link.expiresAtMs, slot.close, status)
-        : responses.temporaryRedirect(outcome.url, slot, ageMs);
-      if (response === undefined) return this.#notFound(slot);
-      count(ageMs === undefined ? 'found' : 'stale');
-      const { destination: url, ruleUrl } = outcome;
-      const linkUrl = options.rules === undefined && url === link.url ? undefined : link.url;
-      if (outcome.isRepeat !== true) onVisit?.(code, { ...link, url, ruleUrl, linkUrl }, this.#socket, slot.head);
-      this.#send(slot, response);
-    };
-    const outcome = gate?.decide(link, {
-      code,
-      remainder,
-      head: textOf(slot.head),
-      peerAddress: options.rules === undefined && slot.form === undefined ? '' : (this.#socket.remoteAddress ?? ''),
-      form: slot.form === undefined ? undefined : fieldsOf(slot.form),
-    });
-    if (!(outcome instanceof Promise)) return finish(outcome ?? { kind: 'unavailable' });
-    outcome.then(finish, (error: unknown) => {
-      onError?.(error);
-      finish({ kind: 'unavailable' });
-    });
-  }
-
-  #gone(slot: Slot, code: string, outcome: Extract<GateOutcome, { readonly kind: 'gone' }>): void {
-    const { count, onVisit, pages, responses } = this.#context;
-    count('gone');
-    const { expiredUrl, reason = 'deleted' } = outcome;
-    const redirect = expiredUrl && responses.temporaryRedirect(expiredUrl, slot);
-    if (redirect)
-      onVisit?.(code, { createRevision: fallbackRevision, creatorId: '', url: expiredUrl }, this.#socket, slot.head);
-    else this.#context.onMiss?.(code, reason, this.#socket, slot.head);
-    this.#send(slot, redirect ?? responses.page(410, pages.add(reason, slot)));
-  }
-
-  #withoutRedirect(slot: Slot, outcome: Exclude<GateOutcome, { readonly kind: 'redirect' | 'gone' }>): void {
-    const { count, pages, responses } = this.#context;
-    switch (outcome.kind) {
-      case 'notFound':
-        return this.#notFound(slot);
-      case 'scheduled':
-        return this.#notFound(slot, 'scheduled');
-      case 'unavailable':
-        count('unavailable');
-        return this.#send(slot, responses.page(503, pages.add('unavailable', slot)));
-      case 'tooManyAttempts': {
-        count('rateLimited');
-        const { kind, retryAfterMs, formId } = outcome;
-        return this.#send(slot, responses.form(kind, { ...pages.add(kind, slot), retryAfterMs }, formId));
-      }
-      default:
-        count('form');
-        return this.#send(slot, responses.form(outcome.kind, pages.add(outcome.kind, slot), outcome.formId));
-    }
-  }
-
-  #rejectIfBlocked(slot: Slot): boolean {
-    const { misses, count, pages, responses } = this.#context;
-    const retryAfterMs = misses?.waitMs(this.#socket, slot.head) ?? 0;
-    if (retryAfterMs === 0) return false;
-    count('rateLimited');
-    this.#send(slot, responses.page(429, { ...pages.add('rateLimited', slot), retryAfterMs }));
-    return true;
-  }
+function renderNotFound({ request: slot, client }: PendingVisit, { page, url, miss }: OutcomeOf<'notFound'>): string {
+  const { count, misses, onMiss, pages, responses } = client.context;
+  if (miss !== undefined) onMiss?.(miss.code, miss.reason, client.socket, slot.head);
+  misses?.countMiss(slot.path, client.socket, slot.head);
+  count(slot.form === undefined ? 'notFound' : 'refused');
+  const status = slot.form === undefined ? 404 : 405;
+  return (url && responses.temporaryRedirect(url, slot)) ?? responses.page(status, pages.add(page, slot));
 }

@@ -32,7 +32,10 @@ function connected() {
     return socket;
   });
   const lookups: ((resolution: Resolution) => void)[] = [];
-  const batcher: Pick<CodeBatcher, 'add'> = { add: (_code, done) => lookups.push(done) > 0 };
+  const batcher: Pick<CodeBatcher, 'now' | 'add'> = {
+    now: () => undefined,
+    add: (_code, done) => lookups.push(done) > 0,
+  };
   const clock = { nowMs: () => 0, monotonicMs: () => 0 };
   const domains = new DomainTable();
   domains.update(

@@ -71,6 +71,11 @@ interface PageRequest {
 
 const noSite: DomainSite = {};
 
+/** Returns whether the client asks for HTML by name, as browsers do. */
+export function asksForHtml(head: string): boolean {
+  return /\r\naccept:[^\r]*text\/html/i.test(head);
+}
+
 export class VisitorPages {
   readonly hidesScheduledLinks: boolean;
   readonly #settings: PageSettings;
@@ -82,14 +87,15 @@ export class VisitorPages {
     this.#settings = settings;
   }
 
-  /** Adds the page to a response if the client asks for HTML by name, as browsers do. */
+  /** Adds the page to a response if the client asks for HTML. */
   add(page: keyof typeof pages | Page, { head, isHead, close, domain }: PageRequest) {
     const fields = textOf(head);
-    const isBrowser = /\r\naccept:[^\r]*text\/html/i.test(fields);
     return {
       isHead,
       close,
-      html: isBrowser ? this.render(typeof page === 'string' ? pages[page] : page, fields, domain) : undefined,
+      html: asksForHtml(fields)
+        ? this.render(typeof page === 'string' ? pages[page] : page, fields, domain)
+        : undefined,
     };
   }
 

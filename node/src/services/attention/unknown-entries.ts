@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the stored unknown codes that still lead nowhere, and suggests the links that visitors meant.
-import { defined } from '@shortlink/common/assert.ts';
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { isLive } from '@shortlink/common/link-status.ts';
@@ -10,10 +9,8 @@ import { remainingMs } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { Days } from '../click-storage/click-series.ts';
 import { countsClicks } from '../clicks/click-policy.ts';
-import { findLink } from '../links/visit/find-link.ts';
-import type { Match } from '../links/visit/find-link.ts';
+import { resolveLink } from '../links/visit/find-link.ts';
 import { newRedirectService } from '../links/visit/redirect.ts';
-import type { Resolution } from '../links/visit/redirect.ts';
 import { allRecords } from '../records/all-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { LinkState } from '../search/read-links.ts';
@@ -81,18 +78,9 @@ async function leadsNowhere({ shards, clock }: AttentionContext, code: string, o
     consistency: 'linearizable',
     timeoutMs: remainingMs(clock, options),
   });
-  const { promise, resolve, reject } = Promise.withResolvers<Match>();
-  const add = (candidate: string, done: (resolution: Resolution) => void): boolean => {
-    resolver
-      .resolve([candidate])
-      .then(async ([resolution]) => done(await defined(resolution, 'a resolution')))
-      .catch(reject);
-    return true;
-  };
   const { path, domain = defaultDomain } = splitCode(code);
   const ignoresCase = currentMap(shards).domains?.find(({ name }) => name === domain)?.caseInsensitive === true;
-  findLink({ add }, { path, rawPath: encodeURI(path), domain, ignoresCase, exact: undefined }, resolve);
-  const { resolution } = await promise;
+  const { resolution } = await resolveLink(resolver, { path, rawPath: encodeURI(path), domain, ignoresCase });
   if (resolution.kind === 'unavailable') throw new ServiceError('unavailable', 'a shard is unavailable; retry later');
   return resolution.kind === 'notFound' && resolution.reason === undefined;
 }

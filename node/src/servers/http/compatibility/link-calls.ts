@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The subrequests on links that both compatible APIs need.
-import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
+import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { aliasedCode } from '@shortlink/common/link-aliases.ts';
 import { publicAttributes } from '@shortlink/common/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/link-status.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
@@ -35,7 +35,8 @@ export function shortUrl({ services, message }: Exchange, code: string): string 
 
 /** Clients open a long URL, so that of an alias is the short URL of its target. */
 export function longUrlOf(exchange: Exchange, { code, url }: Pick<CountedLink, 'code' | 'url'>): string {
-  return isAliasUrl(url) ? shortUrl(exchange, joinCode(aliasedPath(url), splitCode(code).domain)) : url;
+  const target = aliasedCode(url, splitCode(code).domain);
+  return target === undefined ? url : shortUrl(exchange, target);
 }
 
 /** Clients send the title of a page, which their user cannot correct. */

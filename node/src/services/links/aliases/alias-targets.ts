@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the state of the links that aliases lead to. An alias stores nothing but its target's code, so this state is
 // never out of date, and needs no search index.
-import { joinCode, splitCode } from '@shortlink/common/domains.ts';
-import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { splitCode } from '@shortlink/common/domains.ts';
+import { aliasedCode, isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import type { LinkStatus } from '@shortlink/common/link-status.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { shortened } from '../../../ports/deadline.ts';
@@ -16,7 +16,7 @@ import { asServiceError } from '../../shared/result-errors.ts';
 
 /** Returns undefined unless the link is an alias. */
 export function targetCodeOf({ code, url }: Pick<Link, 'code' | 'url'>): string | undefined {
-  return isAliasUrl(url) ? joinCode(aliasedPath(url), splitCode(code).domain) : undefined;
+  return aliasedCode(url, splitCode(code).domain);
 }
 
 /** Returns the codes of the holders that are aliases of a blocked link. @throws ServiceError */

@@ -3,7 +3,7 @@
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { aliasedPath, aliasUrl, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { aliasUrl, parseLinkUrl } from '@shortlink/common/link-aliases.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { describeCharacter } from './describe-character.ts';
 import type { HostLists } from './host-lists.ts';
@@ -38,8 +38,9 @@ const tooLong = `must be at most ${limits.urlMaxBytes} bytes`;
 
 /** Like `checkUrl` for the field `url` of a link, which can also make it an alias. @throws ServiceError invalid */
 export function checkLinkUrl(url: string, policy: DestinationPolicy): string {
-  if (isAliasUrl(url)) {
-    const path = normalizeCode(aliasedPath(url.trim()));
+  const parsed = parseLinkUrl(url.trimEnd());
+  if (parsed.kind === 'alias') {
+    const path = normalizeCode(parsed.path);
     if (isCodePath(path)) return aliasUrl(path);
     throw new ServiceError('invalid', 'an alias must name a code on its own domain, as in alias-of:menu', {
       field: 'url',

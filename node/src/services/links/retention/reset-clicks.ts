@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { parseLinkUrl } from '@shortlink/common/link-aliases.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { eraseClicks } from '../../click-storage/erase-clicks.ts';
 import { checkRevision } from '../../shared/check-revision.ts';
@@ -33,8 +33,9 @@ export async function resetClicks(
   checkWriter(dependencies, actor);
   const [version] = await linkHistory(dependencies, code, { ...linearizable(options), ifCreator: actor?.owner });
   const latest = defined(version, 'latest version').link;
-  if (isAliasUrl(latest.url)) {
-    const message = `an alias counts no clicks of its own; reset those of its target, ${aliasedPath(latest.url)}`;
+  const parsed = parseLinkUrl(latest.url);
+  if (parsed.kind === 'alias') {
+    const message = `an alias counts no clicks of its own; reset those of its target, ${parsed.path}`;
     throw new ServiceError('invalid', message, { field: 'code' });
   }
   const canonical = writeOptionalNumber(new ByteWriter().text('resetClicks').text(code), ifRevision);

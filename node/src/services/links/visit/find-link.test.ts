@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { findLink } from './find-link.ts';
 import { pastedCode } from './pasted-code.ts';
 import type { Resolution } from './redirect.ts';
 
-function search(exact?: Resolution) {
-  const lookups = new Map<string, (resolution: Resolution) => void>();
-  const done = vi.fn<() => void>();
-  const query = { path: 'Menu', rawPath: 'Menu', domain: undefined, ignoresCase: true, exact };
-  findLink({ add: (code, settle) => lookups.set(code, settle).has(code) }, query, done);
-  return { lookups, done };
+function search(known: Readonly<Record<string, Resolution>>) {
+  const asked: string[] = [];
+  const resolve = (code: string): Resolution | undefined => {
+    asked.push(code);
+    return known[code];
+  };
+  const match = findLink({ resolve }, { path: 'Menu', rawPath: 'Menu', domain: undefined, ignoresCase: true });
+  return { asked, code: match?.code };
 }
 
 test('looks up only the spellings that can change the result', () => {
-  expect([...search({ kind: 'notFound' }).lookups.keys()]).toEqual(['menu']);
-  expect([...search({ kind: 'gone' }).lookups.keys()]).toEqual([]);
+  expect(search({ Menu: { kind: 'notFound' } })).toEqual({ asked: ['Menu', 'menu'], code: undefined });
+  expect(search({ Menu: { kind: 'gone' } })).toEqual({ asked: ['Menu'], code: 'Menu' });
 });
 
-test('reports one match, even if more lookups complete', () => {
-  const { lookups, done } = search();
-  for (const settle of lookups.values()) settle({ kind: 'gone' });
-  expect([lookups.size, done.mock.calls.length]).toEqual([2, 1]);
+test('looks up the spellings together, but waits for the earlier one', () => {
+  expect(search({ menu: { kind: 'gone' } })).toEqual({ asked: ['Menu', 'menu'], code: undefined });
 });
 
 test('does not repair a very long path', () => {

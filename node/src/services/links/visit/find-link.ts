@@ -11,7 +11,7 @@ import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { acceptsRemainder, remainderOf } from '@shortlink/common/url-template.ts';
 import { isCodePath } from '../fields/link-codes.ts';
 import { pastedCode } from './pasted-code.ts';
-import type { Resolution } from './redirect.ts';
+import type { Resolution, Resolver } from './redirect.ts';
 
 export interface LinkQuery {
   /** The decoded path. */
@@ -20,8 +20,6 @@ export interface LinkQuery {
   readonly rawPath: string;
   readonly domain: string | undefined;
   readonly ignoresCase: boolean;
-  /** The resolution of the exact code, if it is already known. */
-  readonly exact: Resolution | undefined;
 }
 
 export interface Match {
@@ -32,9 +30,9 @@ export interface Match {
   readonly removedPrefix?: { readonly code: string; readonly reason: 'expired' | 'deleted' };
 }
 
-interface Lookups {
-  /** Calls `done` synchronously if possible. Returns false, without calling it, if too many lookups are waiting. */
-  add(code: string, done: (resolution: Resolution) => void): boolean;
+export interface Lookups {
+  /** Returns undefined if the resolution is not known yet. */
+  resolve(code: string): Resolution | undefined;
 }
 
 interface Candidate {
@@ -48,34 +46,32 @@ interface Candidate {
 const notFound: Match = { code: '', resolution: { kind: 'notFound' } };
 const unavailable: Match = { code: '', resolution: { kind: 'unavailable' } };
 
-/** Calls `done` once, synchronously if possible. */
-export function findLink(lookups: Lookups, given: LinkQuery, done: (match: Match) => void): void {
-  const query = given.path.startsWith('/') ? withoutLeadingSlashes(given) : given;
+/** Returns undefined if the match depends on a resolution that is not known yet. */
+export function findLink(lookups: Lookups, given: LinkQuery): Match | undefined {
+  const query = withoutLeadingSlashes(given);
   const candidates = candidatesOf(query);
-  let match: Match | undefined;
-  const decide = (): void => {
-    if (match !== undefined) return;
-    match = firstMatch(candidates, query);
-    if (match !== undefined) done(match);
-  };
-  decide();
   for (const candidate of candidates) {
-    if (match !== undefined) return;
-    if (candidate.resolution !== undefined) continue;
-    const settle = (resolution: Resolution): void => {
-      candidate.resolution = resolution;
-      decide();
-    };
-    if (!lookups.add(candidate.code, settle)) settle(unavailable.resolution);
+    candidate.resolution = lookups.resolve(candidate.code);
+    const match = firstMatch(candidates, query);
+    if (match !== undefined) return match;
   }
+  return candidates.length === 0 ? notFound : undefined;
 }
 
-export function isAlias(resolution: Resolution): resolution is Resolution & { readonly url: `alias-of:${string}` } {
+/** Like `findLink`, for a caller that can wait until all candidates are resolved. */
+export async function resolveLink(resolver: Resolver, query: LinkQuery): Promise<Match> {
+  const codes = candidatesOf(withoutLeadingSlashes(query)).map(({ code }) => code);
+  const resolutions = await Promise.all((await resolver.resolve(codes)).map(async (one) => one));
+  return defined(findLink({ resolve: (code) => resolutions[codes.indexOf(code)] }, query), 'a match');
+}
+
+export function isAlias(resolution: Resolution): boolean {
   return 'url' in resolution && isAliasUrl(resolution.url);
 }
 
 /** Proxies and base URLs that end with a slash add these. */
 function withoutLeadingSlashes(query: LinkQuery): LinkQuery {
+  if (!query.path.startsWith('/')) return query;
   return { ...query, path: query.path.replace(/^\/+/, ''), rawPath: query.rawPath.replace(/^(?:\/|%2f)+/i, '') };
 }
 
@@ -90,7 +86,7 @@ function spellingsOf(path: string): readonly string[] {
   return spellings;
 }
 
-function candidatesOf({ path, domain, ignoresCase, exact }: LinkQuery): readonly Candidate[] {
+function candidatesOf({ path, domain, ignoresCase }: LinkQuery): readonly Candidate[] {
   const first = path.includes('/') ? path.slice(0, path.indexOf('/')) : '';
   const candidates: Candidate[] = [];
   const add = (kind: Candidate['kind'], text: string): void => {
@@ -98,7 +94,7 @@ function candidatesOf({ path, domain, ignoresCase, exact }: LinkQuery): readonly
     if (!isCodePath(text) || candidates.some((other) => other.code === code)) return;
     // The slash in `docs</a>` belongs to the pasted text, and does not start a remainder.
     const isFirstSegment = text === first || text === first.toLowerCase();
-    candidates.push({ code, kind, isFirstSegment, resolution: kind === 'exact' ? exact : undefined });
+    candidates.push({ code, kind, isFirstSegment, resolution: undefined });
   };
   const spellings = spellingsOf(path);
   for (const text of spellings) add(text === path ? 'exact' : 'repair', text);

@@ -6,6 +6,8 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { optionAttributes } from '@shortlink/common/link-attributes.ts';
 import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
+import { ruleConditions } from '@shortlink/common/redirect-rules.ts';
+import type { RedirectRule, VisitorTraits } from '@shortlink/common/redirect-rules.ts';
 import { withRemainder } from '@shortlink/common/url-template.ts';
 import type { ConditionalLink } from '../../../core/statemachine/reads/resolution.ts';
 import { callWithin } from '../../../ports/deadline.ts';
@@ -16,11 +18,8 @@ import type { ClientAddress } from '../../visitors/client-network.ts';
 import { mayBeAutomatic } from '../../visitors/user-agent.ts';
 import type { VisitorClassifier } from '../../visitors/visitors.ts';
 import { isPassword } from '../fields/passwords.ts';
-import { matchingRule, withForwardedQuery } from './choose-destination.ts';
-import type { Draw } from './choose-destination.ts';
-import { SubmittedForms } from './submitted-forms.ts';
-import type { Submission } from './submitted-forms.ts';
-import { takeVisit, usedVisits } from './visit-limits.ts';
+import { SubmittedForms, takeVisit, usedVisits } from './visit-limits.ts';
+import type { Submission } from './visit-limits.ts';
 
 export interface GateRequest {
   readonly code: string;
@@ -33,24 +32,24 @@ export interface GateRequest {
   readonly form: { readonly password: string; readonly id: string } | undefined;
 }
 
-type FormOutcome =
+export type FormOutcome =
   /** `confirm` shows a page with a button, so that automatic fetches such as link previews do not count as visits. */
   | { readonly kind: 'askPassword' | 'wrongPassword' | 'confirm'; readonly formId?: string }
   | { readonly kind: 'tooManyAttempts'; readonly retryAfterMs: number; readonly formId?: string };
 
+export interface GateRedirect {
+  readonly kind: 'redirect';
+  readonly url: string;
+  /** The destination of the rule that matched. */
+  readonly ruleUrl?: string | undefined;
+  /** The configured URL or template from which `url` was built. */
+  readonly destination: string;
+  /** Set if the visitor has just submitted the same form, which is not another click. */
+  readonly isRepeat?: boolean;
+}
+
 export type GateOutcome =
-  /**
-   * `ruleUrl` is the destination of the rule that matched. `isRepeat` is set if the visitor has just submitted the same
-   * form, which is not another click.
-   */
-  | {
-      readonly kind: 'redirect';
-      readonly url: string;
-      readonly ruleUrl?: string | undefined;
-      /** The configured URL or template from which `url` was built. */
-      readonly destination: string;
-      readonly isRepeat?: boolean;
-    }
+  | GateRedirect
   | FormOutcome
   | { readonly kind: 'gone'; readonly reason?: 'expired' | 'usedUp'; readonly expiredUrl?: string | undefined }
   | { readonly kind: 'notFound' | 'scheduled' | 'unavailable' };
@@ -61,6 +60,9 @@ export interface GateDependencies extends ServiceDependencies {
   readonly clientAddress: ClientAddress;
   readonly timeoutMs: number;
 }
+
+/** Returns a uniformly distributed integer in [0, 100), independently for each rule. */
+type Draw = (ruleIndex: number) => number;
 
 /** The rate limit for wrong passwords from one client network, per link. */
 const networkRate = { perSecond: 10 / 60, burst: 10 };
@@ -201,7 +203,7 @@ export function redirectOf(
   { head, peerAddress, remainder = '' }: GateRequest,
   visitors: GateDependencies['visitors'],
   draw: Draw,
-): Extract<GateOutcome, { readonly kind: 'redirect' }> {
+): GateRedirect {
   const { rules, forwardQuery, urlTemplate } = link.options;
   const ruleUrl = rules && matchingRule(rules, visitors.traitsOf(head, peerAddress), draw)?.url;
   const url = withRemainder(ruleUrl ?? link.url, link.options, remainder);
@@ -215,4 +217,39 @@ export function acceptsForm({ options, isEarly }: ConditionalLink): boolean {
   return (
     !isEarly && (options.passwordHash !== undefined || options.maxVisits !== undefined || options.confirmVisit === true)
   );
+}
+
+export function matchingRule(
+  rules: readonly RedirectRule[],
+  traits: VisitorTraits,
+  draw: Draw,
+): RedirectRule | undefined {
+  return rules.find(
+    (rule, i) =>
+      ruleConditions.every((name) => rule[name]?.some((value) => traits[name].includes(value)) ?? true) &&
+      (rule.percent === undefined || draw(i) < rule.percent),
+  );
+}
+
+/**
+ * Appends to `url` the parameters of `query` that `url` does not already have. Neither string is decoded and
+ * re-encoded, because signed URLs depend on their exact encoding. `query` is Latin-1 with one character per byte.
+ * The marker of a QR code scan is not forwarded.
+ */
+function withForwardedQuery(url: string, query: string): string {
+  const [, base = '', stored = '', fragment = ''] = /^([^?#]*)(?:\?([^#]*))?(.*)$/s.exec(url) ?? [];
+  const storedNames = new Set(stored.split('&').map(nameOf));
+  const added = query
+    .replaceAll(/[^!-~]|["#<>]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`)
+    .split('&')
+    .filter((parameter) => !/^(?:qr=?)?$/.test(parameter) && !storedNames.has(nameOf(parameter)));
+  return added.length === 0 ? url : `${base}?${(stored === '' ? added : [stored, ...added]).join('&')}${fragment}`;
+}
+
+/** Decodes the name, so that a different encoding of the same name cannot override a stored parameter. */
+function nameOf(parameter: string): string {
+  return parameter
+    .replace(/=.*/s, '')
+    .replaceAll('+', ' ')
+    .replaceAll(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }

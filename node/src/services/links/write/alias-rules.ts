@@ -4,7 +4,7 @@
 // checks each target again.
 import { joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { aliasedPath, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { aliasUrl, isAliasUrl, parseLinkUrl } from '@shortlink/common/link-aliases.ts';
 import { changedFields } from '../../../core/statemachine/rows/changed-fields.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
@@ -18,7 +18,8 @@ import { areAliasesRecorded } from '../aliases/alias-scan.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 
 export interface Alias {
-  readonly url: string;
+  /** The path of the target. */
+  readonly path: string;
   readonly domain: string | undefined;
   /** Set if the writer may change only some links. */
   readonly owns: ((creatorId: string) => boolean) | undefined;
@@ -77,7 +78,7 @@ export async function checkAliasChange(
   if (!isScanned) names ??= await namesIn('search');
   if (names !== undefined)
     throw invalid(
-      `"${code}" cannot become an alias while it has aliases (${names}); change their URL to ${alias.url} first`,
+      `"${code}" cannot become an alias while it has aliases (${names}); change their URL to ${aliasUrl(alias.path)} first`,
     );
 }
 
@@ -116,8 +117,8 @@ export async function checkBlockedAlias(
   throw new ServiceError('linkBlocked', message);
 }
 
-function targetOf({ url, domain }: Alias): string {
-  return joinCode(aliasedPath(url), domain);
+function targetOf({ path, domain }: Alias): string {
+  return joinCode(path, domain);
 }
 
 function targetError(alias: Alias, holder: Holder | undefined): ServiceError | undefined {
@@ -128,7 +129,8 @@ function targetError(alias: Alias, holder: Holder | undefined): ServiceError | u
   if (owns !== undefined && (link === undefined || !owns(link.creatorId)))
     return new ServiceError('forbidden', `${target} is not yours, so you cannot give it an alias`, { field: 'url' });
   if (holder.isBlocked && isImport !== true) return invalid(`${target} is blocked`);
-  if (isAliasUrl(link?.url)) return invalid(`${target} is itself an alias; use "${aliasedPath(link.url)}" instead`);
+  const next = parseLinkUrl(link?.url);
+  if (next.kind === 'alias') return invalid(`${target} is itself an alias; use "${next.path}" instead`);
   return isImport !== true && (link === undefined || removal === 'deleted')
     ? invalid(`${target} was removed`)
     : undefined;

@@ -12,7 +12,7 @@ import { newImportLinks } from '../../import-export/import-links.ts';
 import type { Caller } from '../../shared/dependencies.ts';
 import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
 import { newLinksService } from '../links.ts';
-import { findLink } from '../visit/find-link.ts';
+import { resolveLink } from '../visit/find-link.ts';
 import type { Match } from '../visit/find-link.ts';
 import { newRedirectService } from '../visit/redirect.ts';
 
@@ -56,14 +56,8 @@ function newCluster(ignoresCase: boolean) {
   const context = { ...fakeDependencies(shards), policy };
   const links = newLinksService(context, policy);
   const resolver = newRedirectService(shards, { consistency: 'linearizable', clock: systemClock, timeoutMs: 1000 });
-  const add = (code: string, done: (resolution: Match['resolution']) => void): boolean => {
-    void resolver.resolve([code]).then(async ([one]) => done((await one) ?? { kind: 'unavailable' }));
-    return true;
-  };
   const visit = async (path: string): Promise<Match> =>
-    new Promise((done) =>
-      findLink({ add }, { path, rawPath: path, domain: undefined, ignoresCase, exact: undefined }, done),
-    );
+    resolveLink(resolver, { path, rawPath: path, domain: undefined, ignoresCase });
   const run = async (actor: Caller, { action, link: one, receiver = '' }: Step): Promise<void> => {
     const { code, ...fields } = one;
     const caller = { deadlineMs, ifCreator: actor.writeOwner, actor };

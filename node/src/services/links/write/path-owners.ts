@@ -72,7 +72,7 @@ function affectedPaths(policy: LinkPolicy, code: string): readonly LinkQuery[] {
   if (matchesOneCase(policy, code)) paths.push(`${path}.`, `${path}...`);
   else if (ignoresCase && path.includes('/'))
     paths.push(...[/^[^/]+/, /^./u].map((start) => path.replace(start, (text) => text.toUpperCase())));
-  return paths.map((one) => ({ path: one, rawPath: one, domain, ignoresCase, exact: undefined }));
+  return paths.map((one) => ({ path: one, rawPath: one, domain, ignoresCase }));
 }
 
 function resolutionOf(holder: Holder | undefined): Resolution {
@@ -82,11 +82,5 @@ function resolutionOf(holder: Holder | undefined): Resolution {
 }
 
 function matchingCode(query: LinkQuery, resolve: (code: string) => Resolution): string {
-  let found: string | undefined;
-  const add = (code: string, done: (resolution: Resolution) => void): boolean => {
-    done(resolve(code));
-    return true;
-  };
-  findLink({ add }, query, ({ code }) => (found = code));
-  return defined(found, 'match of synchronous lookups');
+  return defined(findLink({ resolve }, query), 'match of synchronous lookups').code;
 }

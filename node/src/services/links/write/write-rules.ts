@@ -16,7 +16,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { isAliasUrl, parseLinkUrl } from '@shortlink/common/link-aliases.ts';
 import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import { acceptsRemainder } from '@shortlink/common/url-template.ts';
 import type { PathOptions } from '@shortlink/common/url-template.ts';
@@ -134,7 +134,8 @@ export async function creationErrors(
     }
     if (owns !== undefined && code !== undefined && relatedCodes(context.policy, code).length > 0)
       claims.set(index, { code, owns, by: 'creation' });
-    if (isAliasUrl(link.url)) aliases.set(index, { url: link.url, domain, owns, isImport, mayPrecedeTarget });
+    const parsed = parseLinkUrl(link.url);
+    if (parsed.kind === 'alias') aliases.set(index, { path: parsed.path, domain, owns, isImport, mayPrecedeTarget });
     return undefined;
   });
   if (aliases.size > 0) {
@@ -202,8 +203,9 @@ export async function checkUpdates(
   // The shard rejects these updates, and an error from here would reveal the link's fields.
   if (link === undefined || holder?.isBlocked !== false || (ifCreator ?? link.creatorId) !== link.creatorId) {
     // A concurrent write, such as an unblock, can still make the shard accept them.
-    if (!isAliasUrl(url)) return;
-    const alias = { url, domain: splitCode(code).domain, owns: writerOf(options.actor).owns };
+    const parsed = parseLinkUrl(url);
+    if (url === undefined || parsed.kind !== 'alias') return;
+    const alias = { path: parsed.path, domain: splitCode(code).domain, owns: writerOf(options.actor).owns };
     const [error] = await aliasErrors(context, [alias], options);
     if (error === undefined) await recordAliases(context, [{ code, url }], options);
     return;
@@ -320,8 +322,9 @@ async function checkChange(context: CreateContext, change: Change, options: Writ
   const { domain } = splitCode(code);
   const { owns } = writer;
   await checkBlockedAlias(context, { before: before.link, after, endsRemoval, isExempt: writer.isExempt }, options);
-  if (isAliasUrl(after.url) && (after.url !== before.link.url || endsRemoval))
-    await checkAliasChange(context, before.link, { url: after.url, domain, owns }, options);
+  const parsed = parseLinkUrl(after.url);
+  if (parsed.kind === 'alias' && (after.url !== before.link.url || endsRemoval))
+    await checkAliasChange(context, before.link, { path: parsed.path, domain, owns }, options);
   if (owns !== undefined && acceptsRemainder(after) && !acceptsRemainder(before.link))
     checkTemplateCode(context, code, after);
   const nowMs = context.clock.nowMs();

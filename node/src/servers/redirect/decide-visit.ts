@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides what a visitor gets. `decideVisit` states the order of the steps, and `responder.ts` renders its outcome.
+//
+// The decision never waits, so a cached link is served synchronously. If a step needs a link or a password check that
+// is not ready, the result is `pending`. The responder then runs the decision again when that result arrives, and the
+// `Visit` repeats its earlier answers. A step must therefore have no effect of its own.
+import { unescape } from 'node:querystring';
+import { joinCode } from '@shortlink/common/domains.ts';
+import { parseLinkUrl } from '@shortlink/common/link-aliases.ts';
+import { withRequestPath } from '@shortlink/common/url-template.ts';
+import type { Domain } from '../../core/cluster/cluster-map.ts';
+import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
+import type { MissReason } from '../../services/attention/record/misses.ts';
+import { isCodePath } from '../../services/links/fields/link-codes.ts';
+import { findLink, isAlias, repairedPath } from '../../services/links/visit/find-link.ts';
+import type { Lookups, Match } from '../../services/links/visit/find-link.ts';
+import { acceptsForm } from '../../services/links/visit/link-gate.ts';
+import type { FormOutcome, GateOutcome, GateRedirect } from '../../services/links/visit/link-gate.ts';
+import { isBlockedLink } from '../../services/links/visit/redirect.ts';
+import type { Resolution } from '../../services/links/visit/redirect.ts';
+import { readyPath } from '../shared/ready-route.ts';
+import type { SharedReadiness } from '../shared/ready-route.ts';
+import { removedDomain } from './domain-table.ts';
+import { openSearchPath } from './go-link-pages.ts';
+import type { GoLinks } from './go-link-pages.ts';
+import type { Page } from './page-template.ts';
+import { previewPage } from './preview-page.ts';
+import { rawPathOf, relativeUrlOf } from './target.ts';
+import { textOf } from './visit-queue.ts';
+import type { RequestHead } from './visit-queue.ts';
+import { asksForHtml } from './visitor-pages.ts';
+import type { VisitorPages } from './visitor-pages.ts';
+
+export interface VisitRequest {
+  readonly path: string;
+  readonly head: RequestHead;
+  readonly domain?: Domain | undefined;
+  readonly isPrefetch?: boolean;
+  /** The body of a POST. */
+  readonly form?: string | undefined;
+}
+
+export interface VisitSettings {
+  readonly goLinks?: GoLinks | undefined;
+  readonly pages: VisitorPages;
+  readonly readiness?: SharedReadiness | undefined;
+}
+
+/** `ageMs` is set if the link was read from stale data. */
+export type LinkWithOptions = ConditionalLink & { readonly ageMs?: number };
+
+/** A request, and what is known about it so far. */
+export interface Visit extends Lookups {
+  readonly request: VisitRequest;
+  readonly settings: VisitSettings;
+  /** Returns how long the visitor's network remains blocked for requesting unknown codes; 0 if it is not. */
+  blockedMs(): number;
+  /** Evaluates the options of the link once. Returns undefined until the result is ready. */
+  evaluate(code: string, link: LinkWithOptions, remainder: string | undefined): GateOutcome | undefined;
+}
+
+interface Miss {
+  readonly code: string;
+  readonly reason: MissReason;
+}
+
+export type Outcome =
+  | { readonly kind: 'prefetch' | 'unavailable' }
+  | { readonly kind: 'readiness'; readonly status: ReturnType<SharedReadiness['status']> }
+  | { readonly kind: 'json' | 'openSearch'; readonly text: string }
+  | { readonly kind: 'rateLimited'; readonly retryAfterMs: number }
+  | { readonly kind: 'preview'; readonly page: Page }
+  | {
+      readonly kind: 'redirect';
+      readonly code: string;
+      readonly link: Extract<Resolution, { readonly kind: 'found' | 'stale' }>;
+    }
+  | { readonly kind: 'admitted'; readonly code: string; readonly link: LinkWithOptions; readonly to: GateRedirect }
+  /** `url` is the short URL of the alias's target. */
+  | { readonly kind: 'alias'; readonly url: string }
+  | FormOutcome
+  | {
+      readonly kind: 'gone';
+      readonly code: string;
+      readonly reason: 'deleted' | 'expired' | 'usedUp';
+      readonly expiredUrl: string | undefined;
+    }
+  /** `url` replaces the page. `miss` is what the list of missed visits records. */
+  | {
+      readonly kind: 'notFound';
+      readonly page: Page | 'notFound' | 'blocked' | 'scheduled';
+      readonly url: string | undefined;
+      readonly miss: Miss | undefined;
+    };
+
+type Decision = Outcome | typeof pending;
+
+const pending = { kind: 'pending' } as const;
+const unavailable: Outcome = { kind: 'unavailable' };
+
+export function decideVisit(visit: Visit): Decision {
+  const { domain, form, isPrefetch } = visit.request;
+  if (isPrefetch === true) return { kind: 'prefetch' };
+
+  // 1. The node's own paths, and the limit on unknown codes. App association files precede that limit, because Apple
+  // and Google fetch the files of all domains from the same networks.
+  const early = readiness(visit) ?? associationFile(visit) ?? missLimit(visit) ?? openSearch(visit);
+  if (early !== undefined) return early;
+  if (domain === removedDomain) return notFound(visit);
+
+  // 2. The exact code, then its other spellings and templates, and then the preview of a link at `/CODE+`.
+  const match = matchOf(visit);
+  if (match === undefined) return pending;
+  const shown = preview(visit, match);
+  if (shown !== undefined) return shown;
+
+  // 3. Without a link, the domain's fallback applies. Only a link with a form accepts a POST.
+  const { code, resolution: link, remainder } = match;
+  if (link.kind === 'unavailable') return unavailable;
+  if (link.kind === 'notFound' || link.kind === 'impossibleCode') return noLink(visit, link, missOf(visit, match));
+  if (form !== undefined && rejectsPost(link)) return notFound(visit);
+
+  // 4. A link without options redirects at once.
+  const own = parseLinkUrl(link.kind === 'gone' ? link.aliasUrl : link.url);
+  if (link.kind === 'found' || link.kind === 'stale')
+    return own.kind === 'alias' ? forward(visit, own.path, remainder) : { kind: 'redirect', code, link };
+
+  // 5. The rules, template and `expiredUrl` of an alias bypass its target, but must not bypass a block of it.
+  const block = own.kind === 'alias' ? blockOfTarget(visit, own.path) : undefined;
+  if (block !== undefined) return block;
+
+  // 6. The link's options, in the order that `link-gate.ts` states.
+  if (link.kind === 'gone') return withoutRedirect(visit, code, link);
+  const result = visit.evaluate(code, link, remainder);
+  if (result === undefined) return pending;
+  if (result.kind !== 'redirect') return withoutRedirect(visit, code, result);
+  const reachesTarget = own.kind === 'alias' && result.destination === link.url;
+  return reachesTarget ? forward(visit, own.path, remainder) : { kind: 'admitted', code, link, to: result };
+}
+
+function readiness({ request: { path, form, head }, settings }: Visit): Outcome | undefined {
+  if (path !== readyPath || settings.readiness === undefined || form !== undefined) return undefined;
+  const [, query = ''] = /^[^ ]+ [^ ?]+\?([^ ]*)/.exec(textOf(head)) ?? [];
+  return { kind: 'readiness', status: settings.readiness.status(query) };
+}
+
+function associationFile({ request: { path, form, domain } }: Visit): Outcome | undefined {
+  if (domain?.site === undefined || form !== undefined) return undefined;
+  let text: string | undefined;
+  if (path === '.well-known/apple-app-site-association') text = domain.site.appleAppSiteAssociation;
+  else if (path === '.well-known/assetlinks.json') text = domain.site.assetLinks;
+  return text === undefined ? undefined : { kind: 'json', text };
+}
+
+/** Each run checks the limit again, because pipelined requests all pass it before any of them is known to be a miss. */
+function missLimit(visit: Visit): Outcome | undefined {
+  const retryAfterMs = visit.blockedMs();
+  return retryAfterMs === 0 ? undefined : { kind: 'rateLimited', retryAfterMs };
+}
+
+function openSearch({ request: { path, form, head, domain }, settings: { goLinks } }: Visit): Outcome | undefined {
+  if (path !== openSearchPath || form !== undefined || goLinks?.has(domain) !== true) return undefined;
+  return { kind: 'openSearch', text: goLinks.openSearch(textOf(head), domain) };
+}
+
+function ignoresCase({ request: { domain }, settings }: Visit): boolean {
+  return domain?.caseInsensitive === true || settings.goLinks?.has(domain) === true;
+}
+
+/** Most paths are the exact code of a link, so that code is looked up alone first. */
+function matchOf(visit: Visit): Match | undefined {
+  const { path, domain } = visit.request;
+  // If case is ignored, a template needs a miss for each spelling. Look them up together, to wait for only one read.
+  if (!isCodePath(path) || (ignoresCase(visit) && path.includes('/'))) return search(visit, path);
+  const code = joinCode(path, domain?.name);
+  const resolution = visit.resolve(code);
+  if (resolution === undefined) return undefined;
+  const { kind } = resolution;
+  const isMiss = kind === 'notFound' || kind === 'impossibleCode' || kind === 'unavailable';
+  return isMiss ? search(visit, path) : { code, resolution };
+}
+
+function search(visit: Visit, path: string): Match | undefined {
+  const { head, domain } = visit.request;
+  const rawPath = path.includes('/') ? rawPathOf(textOf(head)) : '';
+  return findLink(visit, { path, rawPath, domain: domain?.name, ignoresCase: ignoresCase(visit) });
+}
+
+/**
+ * `usual` is the match on a domain without preview pages. If it is a template, it keeps only the paths that it would
+ * also receive without the plus sign, so that it cannot capture another link's preview.
+ */
+function preview(visit: Visit, usual: Match): Decision | undefined {
+  const { path, head, domain, form } = visit.request;
+  if (domain?.previewPage !== true || form !== undefined || !path.endsWith('+')) return undefined;
+  const isTemplate = usual.remainder !== undefined;
+  if (!isTemplate && usual.resolution.kind !== 'notFound') return undefined;
+  const match = search(visit, path.slice(0, -1));
+  if (match === undefined) return pending;
+  const { code, resolution } = match;
+  if (resolution.kind === 'unavailable') return unavailable;
+  if (isTemplate && (code === usual.code || code === '')) return undefined;
+  const page = previewPage(match, textOf(head));
+  if (page === undefined) return noLink(visit, usual.resolution);
+  const own = parseLinkUrl('url' in resolution ? resolution.url : undefined);
+  return own.kind === 'alias' ? forward(visit, own.path, '', '+') : { kind: 'preview', page };
+}
+
+function rejectsPost(link: Resolution): boolean {
+  return link.kind === 'conditional' ? !acceptsForm(link) : link.kind !== 'gone';
+}
+
+function blockOfTarget(visit: Visit, path: string): Decision | undefined {
+  const target = visit.resolve(joinCode(path, visit.request.domain?.name));
+  if (target === undefined) return pending;
+  if (target.kind === 'unavailable' && target.isUnblocked !== true) return unavailable;
+  return isBlockedLink(target) ? notFound(visit, 'blocked') : undefined;
+}
+
+/**
+ * Sends a visitor of an alias to the short URL of its target, where the visit is checked and counted. That URL is
+ * resolved first, because a longer code or a repair could lead it to another link, or back to an alias.
+ */
+function forward(visit: Visit, target: string, remainder = '', suffix = ''): Decision {
+  const domain = visit.request.domain?.name;
+  const rawPath = remainder === '' ? encodeURI(target) : `${encodeURI(target)}/${remainder}`;
+  const path = unescape(rawPath)
+    .normalize()
+    .replace(/(?<!\/)\/+$/, '');
+  const match = findLink(visit, { path, rawPath, domain, ignoresCase: ignoresCase(visit) });
+  if (match === undefined) return pending;
+  if (match.resolution.kind === 'unavailable') return unavailable;
+  if (match.code !== joinCode(target, domain) || isAlias(match.resolution)) return notFound(visit);
+  return { kind: 'alias', url: relativeUrlOf(rawPath + suffix, textOf(visit.request.head)) };
+}
+
+function withoutRedirect(visit: Visit, code: string, result: Exclude<GateOutcome, GateRedirect>): Outcome {
+  switch (result.kind) {
+    case 'gone':
+      return { kind: 'gone', code, reason: result.reason ?? 'deleted', expiredUrl: result.expiredUrl };
+    case 'scheduled':
+      return notFound(visit, 'scheduled', { code, reason: 'scheduled' });
+    case 'notFound':
+      return notFound(visit);
+    case 'unavailable':
+      return unavailable;
+    default:
+      return result;
+  }
+}
+
+function missOf(visit: Visit, { code, resolution, removedPrefix }: Match): Miss | undefined {
+  const { path, domain, form } = visit.request;
+  if (resolution.kind !== 'notFound' || form !== undefined) return undefined;
+  if (removedPrefix !== undefined) return removedPrefix;
+  if (resolution.reason === 'disabled') return { code, reason: 'disabled' };
+  const repaired = repairedPath(path);
+  if (resolution.reason === 'blocked' || !isCodePath(repaired)) return undefined;
+  return { code: joinCode(ignoresCase(visit) ? repaired.toLowerCase() : repaired, domain?.name), reason: 'unknown' };
+}
+
+function noLink(visit: Visit, resolution: Resolution, miss?: Miss): Outcome {
+  return notFound(visit, isBlockedLink(resolution) ? 'blocked' : undefined, miss);
+}
+
+/** The fallbacks are, in order: `rootUrl`, a browser's page for a blocked link or a go link, `notFoundUrl`, and 404. */
+export function notFound({ request, settings }: Visit, reason?: 'blocked' | 'scheduled', miss?: Miss): Outcome {
+  const { path, head, domain, form } = request;
+  const { goLinks, pages } = settings;
+  if (form !== undefined) return { kind: 'notFound', page: 'notFound', url: undefined, miss };
+  const specific = reason === 'blocked' ? reason : goLinks?.has(domain) === true ? goLinks.page(request) : undefined;
+  const page = reason === 'scheduled' && !pages.hidesScheduledLinks ? reason : (specific ?? 'notFound');
+  const rootUrl = path === '' ? domain?.rootUrl : undefined;
+  const fallback = specific !== undefined && asksForHtml(textOf(head)) ? undefined : domain?.notFoundUrl;
+  const url = rootUrl ?? (fallback && withRequestPath(fallback, rawPathOf(textOf(head))));
+  return { kind: 'notFound', page, url, miss };
+}
