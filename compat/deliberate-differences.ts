@@ -72,6 +72,10 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     ],
   },
   {
+    step: 'A node does not start if its peer port is outside loopback',
+    interfaces: ['options > node > peer.address > default changed from "0.0.0.0:8083" to none'],
+  },
+  {
     step: '`auth.strictHostCheck` defaults to true',
     interfaces: ['options > node > auth.strictHostCheck > default changed from false to true'],
   },

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
 import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
+import { follow } from '../e2e/harness/links-api.ts';
 import type { LinksTarget } from '../e2e/harness/links-api.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
@@ -73,6 +76,40 @@ it(
     }
     await waitForLevel(cluster.nodes, levelOf(outdatedRelease));
     await upgradeAndRollBack(cluster);
+  },
+);
+
+it(
+  'a node whose peer port is open stops at the upgrade, and can be rolled back with the opt-out that it names',
+  { timeout },
+  async (context) => {
+    const { program: released } = await releasedBuild(lastRelease, context.skip);
+    await using cluster = await TestCluster.start({ nodes: 2, shards: 1, program: released });
+    const [node, other] = [cluster.node(0), cluster.node(1)];
+    const open = { SHORTLINK_PEER_ADDRESS: `0.0.0.0:${node.peerPort}` };
+    const files = (): readonly string[] => {
+      const store = join(node.folder, 'store');
+      return readdirSync(store).map((name) => `${name} ${statSync(join(store, name)).mtimeMs}`);
+    };
+    await node.terminate();
+    const before = files();
+
+    node.program = shortlink;
+    node.start(open);
+    expect(await node.exitCode()).toBe(2);
+    expect(files()).toEqual(before);
+    const [, optOut] = /environment variable (\w+)=true/.exec(node.log) ?? [];
+
+    for (const [code, program] of Object.entries({ upgraded: shortlink, 'rolled-back': released })) {
+      node.program = program;
+      node.start({ ...open, [defined(optOut, 'the opt-out')]: 'true' });
+      await cluster.ready();
+      await connect({ nodes: [other.api], timeoutMs: retryMs }).api.createLink({
+        body: { code, url: 'https://example.com/' },
+      });
+      expect(await follow(node, code)).toMatchObject({ location: 'https://example.com/' });
+      await node.terminate();
+    }
   },
 );
 

@@ -22,6 +22,7 @@ const children = nodes.map((node) => {
     'cluster.initialNodes': nodes.map((other) => `n${other}=${addressOf('peer', other)}`).join(),
     'peer.advertise': addressOf('peer', node),
     'peer.address': `0.0.0.0:${ports.peer + node}`,
+    'peer.allowPlaintext': true,
     'redirect.address': `0.0.0.0:${ports.redirect + node}`,
     'ops.address': `0.0.0.0:${ports.ops + node}`,
     // If TLS is required, the operator binds the plaintext listeners to the loopback interface.

@@ -293,6 +293,16 @@ describe('advertised addresses', () => {
   });
 });
 
+test.each([
+  ['a=127.0.0.1:9', '127.0.0.1:8083'],
+  ['a=[::1]:9', '[::1]:8083'],
+  ['a=a.x:9', '0.0.0.0:8083'],
+  ['a=127.0.0.1:9,b=b.x:9', '0.0.0.0:8083'],
+])('with the initial nodes %s, peer.address defaults to %s', (nodes, address) => {
+  const argv = ['--node.name=a', '--data.dir=/d', `--cluster.initialNodes=${nodes}`];
+  expect(accepted({ argv }).peer.address).toBe(address);
+});
+
 test('with node.dualStack, wildcard listeners are dual-stack if the machine has IPv6', () => {
   const argv = [...needed, '--node.dualStack=true', '--peer.address=127.0.0.1:1'];
   const host = dualStackHost(networkInterfaces());

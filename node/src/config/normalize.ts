@@ -17,6 +17,10 @@ import type { NamedAddress } from './addresses.ts';
 import type { ContainerMemory } from './container-memory.ts';
 import { budgetOptions } from './memory-budget.ts';
 import type { FlatConfig, RawConfig } from './options.ts';
+import { defaultPeerAddress } from './peer-listener.ts';
+
+/** The given options, with the default that other defaults and the checks depend on. */
+type Given = RawConfig & Pick<FlatConfig, 'peer.address'>;
 
 export interface Normalized {
   readonly values: FlatConfig;
@@ -29,7 +33,7 @@ export interface Normalized {
  */
 interface CrossCheck {
   readonly reads: readonly (keyof RawConfig)[];
-  readonly run: (raw: RawConfig) => OptionProblem[];
+  readonly run: (raw: Given) => OptionProblem[];
 }
 
 /** The optional TLS listeners of the APIs. */
@@ -71,7 +75,8 @@ const crossChecks: readonly CrossCheck[] = [
  * Fills in derived options and runs the cross-option checks.
  * @param bad the options that have already been reported as invalid
  */
-export function normalize(raw: RawConfig, bad: ReadonlySet<string>, container?: ContainerMemory): Normalized {
+export function normalize(given: RawConfig, bad: ReadonlySet<string>, container?: ContainerMemory): Normalized {
+  const raw = { ...given, 'peer.address': given['peer.address'] ?? defaultPeerAddress(given) };
   const applicable = crossChecks.filter((check) => !check.reads.some((name) => bad.has(name)));
   return {
     values: {
@@ -86,7 +91,7 @@ export function normalize(raw: RawConfig, bad: ReadonlySet<string>, container?: 
   };
 }
 
-function listening(raw: RawConfig): Partial<Pick<FlatConfig, (typeof listeners)[number]>> {
+function listening(raw: Given): Partial<Pick<FlatConfig, (typeof listeners)[number]>> {
   if (!raw['node.dualStack']) return {};
   const interfaces = networkInterfaces();
   const hosts = new Map([
@@ -120,13 +125,13 @@ const windowMs = 7 * 24 * 60 * 60_000;
  */
 const hotGenerations = 24;
 
-function hotLimit(raw: RawConfig): Pick<FlatConfig, 'chunks.maxHotBytes'> {
+function hotLimit(raw: Given): Pick<FlatConfig, 'chunks.maxHotBytes'> {
   return { 'chunks.maxHotBytes': raw['chunks.maxHotBytes'] ?? hotGenerations * raw['chunks.sealAfterBytes'] };
 }
 
 type Advertised = Pick<FlatConfig, 'peer.advertise' | 'redirect.advertise' | 'api.advertise' | 'grpc.advertise'>;
 
-function advertised(raw: RawConfig): Advertised {
+function advertised(raw: Given): Advertised {
   const peer = peerAdvertise(raw) ?? raw['peer.address'];
   const host = parseHostPort(peer)?.host ?? 'localhost';
   const reachable = (address: string): string => {
@@ -141,7 +146,7 @@ function advertised(raw: RawConfig): Advertised {
   };
 }
 
-function peerAdvertise(raw: RawConfig): string | undefined {
+function peerAdvertise(raw: Given): string | undefined {
   if (raw['peer.advertise'] !== undefined) return raw['peer.advertise'];
   const own = raw['cluster.initialNodes'].map(parseNamedAddress).find((node) => node?.name === raw['node.name']);
   if (own !== undefined) return own.address;
@@ -149,13 +154,13 @@ function peerAdvertise(raw: RawConfig): string | undefined {
   return listen === undefined || isWildcard(listen.host) ? undefined : raw['peer.address'];
 }
 
-function advertiseProblems(raw: RawConfig): OptionProblem[] {
+function advertiseProblems(raw: Given): OptionProblem[] {
   if (peerAdvertise(raw) !== undefined) return [];
   const message = 'is required when peer.address listens on all interfaces and the node is not in cluster.initialNodes';
   return [{ option: 'peer.advertise', source: undefined, message }];
 }
 
-function membershipProblems(raw: RawConfig): OptionProblem[] {
+function membershipProblems(raw: Given): OptionProblem[] {
   const problems: OptionProblem[] = [];
   const nodes = raw['cluster.initialNodes'].flatMap((text) => parseNamedAddress(text) ?? []);
   const isInitialNode = nodes.some((node) => node.name === raw['node.name']);
@@ -177,7 +182,7 @@ function membershipProblems(raw: RawConfig): OptionProblem[] {
   return problems;
 }
 
-function tickProblems(raw: RawConfig): OptionProblem[] {
+function tickProblems(raw: Given): OptionProblem[] {
   if (raw['raft.electionTicks'] > raw['raft.heartbeatTicks']) return [];
   const message =
     `must be greater than raft.heartbeatTicks (${raw['raft.heartbeatTicks']}), or followers will start elections ` +
@@ -185,7 +190,7 @@ function tickProblems(raw: RawConfig): OptionProblem[] {
   return [{ option: 'raft.electionTicks', source: undefined, message }];
 }
 
-function livenessProblems(raw: RawConfig): OptionProblem[] {
+function livenessProblems(raw: Given): OptionProblem[] {
   const problems: OptionProblem[] = [];
   const order = ['ring.suspectAfterMs', 'ring.downAfterMs', 'ring.outAfterMs'] as const;
   order.forEach((option, i) => {
@@ -196,13 +201,13 @@ function livenessProblems(raw: RawConfig): OptionProblem[] {
   return problems;
 }
 
-function flowProblems(raw: RawConfig): OptionProblem[] {
+function flowProblems(raw: Given): OptionProblem[] {
   if ((raw['raft.maxUncommittedBytes'] ?? Infinity) >= (raw['raft.maxInflightBytes'] ?? 0)) return [];
   const message = 'must be at least raft.maxInflightBytes';
   return [{ option: 'raft.maxUncommittedBytes', source: undefined, message }];
 }
 
-function listenerProblems(raw: RawConfig): OptionProblem[] {
+function listenerProblems(raw: Given): OptionProblem[] {
   const problems: OptionProblem[] = [];
   listeners.forEach((option, i) => {
     const own = parseHostPort(raw[option] ?? '');
@@ -216,7 +221,7 @@ function listenerProblems(raw: RawConfig): OptionProblem[] {
   return problems;
 }
 
-function tlsProblems(raw: RawConfig): OptionProblem[] {
+function tlsProblems(raw: Given): OptionProblem[] {
   if (raw['auth.clientCaFile'] !== '' && raw['tls.peer.certFile'] === '') {
     const message =
       'requires tls.peer.{caFile,certFile,keyFile}, because the APIs then serve TLS with the node’s peer certificate';
@@ -232,7 +237,7 @@ function tlsProblems(raw: RawConfig): OptionProblem[] {
   return missing.map((option) => ({ option, source: undefined, message }));
 }
 
-function apiTlsProblems(raw: RawConfig): OptionProblem[] {
+function apiTlsProblems(raw: Given): OptionProblem[] {
   const listener = apiTlsListeners.find((name) => raw[name] !== '');
   const given = apiTls.filter((name) => raw[name] !== '');
   if (listener === undefined) {
@@ -244,17 +249,17 @@ function apiTlsProblems(raw: RawConfig): OptionProblem[] {
   return missing.map((option) => ({ option, source: undefined, message: `is required by ${listener}` }));
 }
 
-function objectStoreProblems(raw: RawConfig): OptionProblem[] {
+function objectStoreProblems(raw: Given): OptionProblem[] {
   if (bucketServiceOf(raw['objectStore.url']) !== undefined) return [];
   const message = `applies only when objectStore.url is ${bucketUrlForms}`;
   return bucketOnly.filter((name) => raw[name] !== '').map((option) => ({ option, source: undefined, message }));
 }
 
 /** The time for rows to reach the object store, plus the time for replaced objects to be deleted from it. */
-const transitMs = (raw: RawConfig): number =>
+const transitMs = (raw: Given): number =>
   raw['chunks.sealAfterMs'] + raw['chunks.gcMinAgeMs'] + (raw['backup.windowMs'] ?? 0);
 
-function eraseWithin(raw: RawConfig): Pick<FlatConfig, 'streams.eraseWithinMs' | 'backup.windowMs'> {
+function eraseWithin(raw: Given): Pick<FlatConfig, 'streams.eraseWithinMs' | 'backup.windowMs'> {
   const withinMs = raw['streams.eraseWithinMs'] ?? Math.max(eraseWithinMs, 2 * transitMs(raw));
   const spareMs = Math.max(0, Math.floor(withinMs / 2) - transitMs(raw));
   return {
@@ -263,7 +268,7 @@ function eraseWithin(raw: RawConfig): Pick<FlatConfig, 'streams.eraseWithinMs' |
   };
 }
 
-function eraseProblems(raw: RawConfig): OptionProblem[] {
+function eraseProblems(raw: Given): OptionProblem[] {
   const [within, minMs] = [raw['streams.eraseWithinMs'], 2 * transitMs(raw)];
   if (within === undefined || within >= minMs) return [];
   const terms =
@@ -274,7 +279,7 @@ function eraseProblems(raw: RawConfig): OptionProblem[] {
   return [{ option: 'streams.eraseWithinMs', source: undefined, message }];
 }
 
-function backupProblems(raw: RawConfig): OptionProblem[] {
+function backupProblems(raw: Given): OptionProblem[] {
   const { 'backup.url': url, 'objectStore.url': liveUrl, 'objectStore.endpoint': liveEndpoint } = raw;
   if (url === '') return [];
   const problem = (message: string): OptionProblem[] => [{ option: 'backup.url', source: undefined, message }];
@@ -284,14 +289,14 @@ function backupProblems(raw: RawConfig): OptionProblem[] {
   return isSame ? problem('must differ from objectStore.url: use a second bucket') : [];
 }
 
-function hotLimitProblems(raw: RawConfig): OptionProblem[] {
+function hotLimitProblems(raw: Given): OptionProblem[] {
   const [limit, sealAfter] = [raw['chunks.maxHotBytes'], raw['chunks.sealAfterBytes']];
   if (limit === undefined || limit >= sealAfter) return [];
   const message = `must be at least chunks.sealAfterBytes (${sealAfter})`;
   return [{ option: 'chunks.maxHotBytes', source: undefined, message }];
 }
 
-function oidcProblems(raw: RawConfig): OptionProblem[] {
+function oidcProblems(raw: Given): OptionProblem[] {
   if (raw['oidc.issuer'] !== '')
     return oidcRequires
       .filter((name) => raw[name] === '')
@@ -302,7 +307,7 @@ function oidcProblems(raw: RawConfig): OptionProblem[] {
 }
 
 /** Without tokens or client certificates every request is allowed, so the APIs must listen on a loopback address. */
-function exposureProblems(raw: RawConfig): OptionProblem[] {
+function exposureProblems(raw: Given): OptionProblem[] {
   if (authentication.some((name) => raw[name] !== '')) return [];
   return apiListeners
     .flatMap((option) => {

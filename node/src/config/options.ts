@@ -183,10 +183,17 @@ export const options = {
   'peer.address': {
     field: undefined,
     kind: 'string',
-    default: '0.0.0.0:8083',
+    derived: '0.0.0.0:8083, or port 8083 on loopback for a node without peers that advertises a loopback address',
     unit: 'host:port',
     check: checkListenAddress,
-    help: 'Listen address for connections from other nodes.',
+    help: 'Listen address for connections from other nodes. Outside loopback, it requires tls.peer.{caFile,certFile,keyFile}.',
+  },
+  'peer.allowPlaintext': {
+    since: '0.11',
+    field: undefined,
+    kind: 'bool',
+    default: false,
+    help: 'Accept peers outside loopback without TLS. Anyone who can reach peer.address can then read and change all data.',
   },
   'peer.advertise': {
     field: undefined,

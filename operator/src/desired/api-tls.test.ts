@@ -41,6 +41,14 @@ it.each([
   expect(portOptions(inputOf(tls, more))['tls.peer.allowedNames']).toBe(name);
 });
 
+it.each([
+  [{}, undefined],
+  [{ mode: 'Secret', secretRef: { name: 'own' } }, undefined],
+  [{ mode: 'Disabled' }, 'true'],
+])('with the TLS settings %j, peer.allowPlaintext is %s', (tls, value) => {
+  expect(portOptions(inputOf(tls))['peer.allowPlaintext']).toBe(value);
+});
+
 describe('the API Service', () => {
   const plain = [80, 8082, 8084];
   const secure = [443, 8086, 8087];

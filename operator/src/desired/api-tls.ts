@@ -33,13 +33,13 @@ function respOptions(cluster: ClusterInput): Readonly<Record<string, string>> {
 }
 
 /**
- * Returns the node options for the live, TLS and Redis ports, and the peers' names. The options are passed as environment variables, which
+ * Returns the node options for the live, TLS and Redis ports, and for admitting peers. The options are passed as environment variables, which
  * take precedence over node.yaml.
  */
 export function portOptions(cluster: ClusterInput): Readonly<Record<string, string>> {
   const { pod } = cluster;
   const live = pod.requiresTls === true ? {} : { 'live.address': `0.0.0.0:${livePort}` };
-  if (pod.tlsSecret === undefined) return { ...live, ...respOptions(cluster) };
+  if (pod.tlsSecret === undefined) return { ...live, ...respOptions(cluster), 'peer.allowPlaintext': 'true' };
   const host = podHost(cluster, '$(POD_NAME)');
   return {
     ...live,

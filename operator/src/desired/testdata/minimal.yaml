@@ -339,6 +339,8 @@ spec:
                   fieldPath: metadata.name
             - name: SHORTLINK_LIVE_ADDRESS
               value: 0.0.0.0:8084
+            - name: SHORTLINK_PEER_ALLOW_PLAINTEXT
+              value: 'true'
           resources:
             requests:
               cpu: 250m

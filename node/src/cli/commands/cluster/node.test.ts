@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
@@ -41,4 +41,26 @@ test.skipIf(!hasOpenssl())('node --check accepts a certificate only with its mat
   for (const name of ['a', 'b']) makePair(directory, name);
   expect(await check(peer('a.pem', 'a.pem', 'a.key'))).toMatchObject({ exitCode: 0, err: '' });
   expect(await check(peer('a.pem', 'a.pem', 'b.key'))).toMatchObject({ exitCode: 2 });
+});
+
+const exposed = [
+  '--cluster.initialNodes=a=a.example:8083',
+  '--cluster.initialNodes=a=a.example:8083,b=b.example:8083',
+  '--cluster.initialNodes=a=127.0.0.1:8083,b=127.0.0.1:8084',
+  '--cluster.initialNodes=a=127.0.0.1:8083 --peer.advertise=a.example:8083',
+  '--cluster.initialNodes=a=127.0.0.1:8083 --peer.address=0.0.0.0:8083',
+  '--cluster.initialNodes=a=127.0.0.1:8083 --peer.address=[::]:8083',
+  '--cluster.join=b.example:8083 --peer.address=192.0.2.1:8083',
+];
+
+test.each(exposed)('a node with %s needs peer TLS or the opt-out', async (flags) => {
+  const data = join(directory, 'unopened');
+  const argv = ['node', '--node.name=a', `--data.dir=${data}`, ...flags.split(' ')];
+  const rejection = { exitCode: 2, err: expect.stringContaining('SHORTLINK_PEER_ALLOW_PLAINTEXT=true') };
+  expect(await runCli([...argv, '--check'])).toMatchObject(rejection);
+  expect(await runCli(argv)).toMatchObject(rejection);
+  expect(existsSync(data)).toBe(false);
+  const tls = Object.entries(peer('no-ca', 'no-cert', 'no-key')).map(([option, name]) => `--${option}=${name}`);
+  for (const remedy of [tls, ['--peer.allowPlaintext=true']])
+    expect(await runCli([...argv, ...remedy, '--check'])).toMatchObject({ exitCode: 0 });
 });

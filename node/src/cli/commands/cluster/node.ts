@@ -3,6 +3,7 @@ import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { commonOptions } from '../../../config/common-options.ts';
 import { options } from '../../../config/options.ts';
+import { openPeerPort } from '../../../config/peer-listener.ts';
 import { withDevLive } from '../../dev/live-address.ts';
 import { endWithLauncher } from '../../node-process/end-with-launcher.ts';
 import { joinShutdown } from '../../node-process/joint-shutdown.ts';
@@ -33,6 +34,9 @@ export const nodeCommand: Command = {
     // A process that restarts would otherwise print each warning twice.
     const pending: string[] = [];
     const { flags, config } = readNodeFlags(ownFlags, argv, { ...io, err: (line) => void pending.push(line) });
+    // Other commands read a node's configuration too, but they do not listen for peers.
+    const exposure = openPeerPort(config);
+    if (exposure !== undefined) throw new CliError('usage', exposure);
     if (!flags.check) await restartWithMainHeap(config, flags.config, io.env);
     for (const line of pending) io.err(line);
     if (flags.check) {
