@@ -2269,6 +2269,12 @@ spec:
                   type: object
                   description: Single sign-on through an OpenID Connect provider. Requires `api.publicUrl`.
                   required: [issuer, clientId]
+                  x-kubernetes-validations:
+                    - rule: >-
+                        self.defaultRole == 'none' || size(self.emailDomains) > 0 ||
+                        !self.issuer.lowerAscii().matches('^https://(accounts[.]google[.]com|gitlab[.]com|appleid[.]apple[.]com|login[.]microsoftonline[.]com/9188040d-6c67-4c5b-b112-36a304b66dad)(/.*)?$')
+                      fieldPath: .emailDomains
+                      message: is required by defaultRole, because anyone can create an account at this provider
                   properties:
                     issuer:
                       type: string

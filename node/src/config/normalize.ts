@@ -49,6 +49,10 @@ const apiTls = ['tls.api.certFile', 'tls.api.keyFile'] as const;
 const authentication = ['auth.tokensFile', 'auth.adminTokenFile', 'auth.clientCaFile', 'oidc.issuer'] as const;
 const oidcRequires = ['oidc.clientId', 'api.publicUrl'] as const;
 
+/** Providers at which anyone can create an account: Google, GitLab.com, Apple, and Microsoft's personal accounts. */
+const publicIssuer =
+  /^https:\/\/(accounts\.google\.com|gitlab\.com|appleid\.apple\.com|login\.microsoftonline\.com\/9188040d-6c67-4c5b-b112-36a304b66dad)(\/.*)?$/i;
+
 const bucketOnly = ['objectStore.endpoint', 'objectStore.region', 'objectStore.credentialsFile'] as const;
 
 const crossChecks: readonly CrossCheck[] = [
@@ -68,6 +72,7 @@ const crossChecks: readonly CrossCheck[] = [
   },
   { reads: ['backup.url', 'objectStore.url', 'backup.endpoint', 'objectStore.endpoint'], run: backupProblems },
   { reads: ['oidc.issuer', ...oidcRequires], run: oidcProblems },
+  { reads: ['oidc.issuer', 'oidc.defaultRole', 'oidc.emailDomains'], run: publicProviderProblems },
   { reads: [...apiListeners, ...authentication], run: exposureProblems },
 ];
 
@@ -304,6 +309,13 @@ function oidcProblems(raw: Given): OptionProblem[] {
   return raw['oidc.clientId'] === ''
     ? []
     : [{ option: 'oidc.issuer', source: undefined, message: 'is required by oidc.clientId' }];
+}
+
+function publicProviderProblems(raw: Given): OptionProblem[] {
+  if (!publicIssuer.test(raw['oidc.issuer']) || raw['oidc.defaultRole'] === 'none') return [];
+  if (raw['oidc.emailDomains'].length > 0) return [];
+  const message = `is required by oidc.defaultRole, because anyone can create an account at ${raw['oidc.issuer']}`;
+  return [{ option: 'oidc.emailDomains', source: undefined, message }];
 }
 
 /** Without tokens or client certificates every request is allowed, so the APIs must listen on a loopback address. */

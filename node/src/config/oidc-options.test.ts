@@ -27,6 +27,10 @@ test.each([
   { 'api.address': '0.0.0.0:8081' },
   { 'oidc.issuer': 'http://localhost:8180/realms/a' },
   { 'oidc.issuer': 'http://[::1]:8180' },
+  { 'oidc.defaultRole': 'member' },
+  { 'oidc.issuer': 'https://gitlab.company.example', 'oidc.defaultRole': 'member' },
+  { 'oidc.issuer': 'https://accounts.google.com' },
+  { 'oidc.issuer': 'https://accounts.google.com', 'oidc.defaultRole': 'member', 'oidc.emailDomains': 'example.com' },
   { 'oidc.roles': 'Link admins = admin, /staff=contributor' },
 ])('accepts %j', (options) => {
   expect(problems(options)).toBe('');
@@ -42,6 +46,16 @@ test.each([
   [{ 'oidc.roles': 'CN=Links,DC=corp=admin' }, 'write a comma in a group as \\,'],
 ])('rejects %j', (options, message) => {
   expect(problems(options)).toContain(message);
+});
+
+test.each([
+  'https://accounts.google.com',
+  'https://Accounts.Google.com/',
+  'https://gitlab.com',
+  'https://appleid.apple.com',
+  'https://login.microsoftonline.com/9188040d-6c67-4c5b-b112-36a304b66dad/v2.0',
+])('rejects a default role for every account at %s', (issuer) => {
+  expect(problems({ 'oidc.issuer': issuer, 'oidc.defaultRole': 'viewer' })).toContain('oidc.emailDomains: is required');
 });
 
 function configWithRoles(roles: readonly string[] | string) {

@@ -84,7 +84,7 @@ export const oidcOptions = {
     kind: 'enum',
     values: ['none', ...roles],
     default: 'none',
-    help: 'Role of people who are in none of the groups in oidc.roles. With none, they cannot sign in.',
+    help: 'Role of people who are in none of the groups in oidc.roles. With none, they cannot sign in. Requires oidc.emailDomains at a public provider, such as Google.',
   },
   'oidc.emailDomains': {
     field: 'spec.oidc.emailDomains',
