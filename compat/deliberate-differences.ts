@@ -37,6 +37,13 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     ],
   },
   {
+    step: 'New ShortLinkClusters with `spec.oidc` have no invitations by default',
+    interfaces: [
+      'charts > shortlink-cluster > values > spec > signIn > invitations > default changed from true to none',
+      'resource > v1alpha1 > spec > signIn > invitations > default changed from true to none',
+    ],
+  },
+  {
     step: 'The operator no longer adapts to old images and feature levels',
     interfaces: [
       'conditions > conditions > DomainsSynced > LevelTooLow > was removed',

@@ -81,6 +81,8 @@ describe('node options', () => {
       // The operator omits default values, so a size that is derived from the memory limit may keep its released default.
       // A stored `keepExpiredDays: 0` must stay in the pods' options, which it would not as the field's default.
       if (name === 'links.keepExpiredDays') expect([fallback, spec.default]).toEqual([undefined, 0]);
+      // The default depends on `spec.oidc`, so the operator derives it.
+      else if (name === 'auth.invitations') expect(fallback).toBeUndefined();
       else if (spec.derived?.includes('node.memoryBytes') !== true) expect(fallback).toEqual(spec.default);
       switch (spec.kind) {
         case 'int':

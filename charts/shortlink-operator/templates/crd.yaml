@@ -2251,8 +2251,9 @@ spec:
                   properties:
                     invitations:
                       type: boolean
-                      description: Whether administrators can invite people. If false, invited people have no access until they use single sign-on.
-                      default: true
+                      description: >-
+                        Whether administrators can invite people. If false, invited people have no access until they use
+                        single sign-on. Defaults to false with `oidc`, unless `status.defaultInvitations` is true.
                     invitedSessionDays:
                       type: integer
                       format: int32
@@ -2558,6 +2559,11 @@ spec:
                     Pull policy used if `spec.imagePullPolicy` is unset. The operator records its default here when it
                     first reconciles the cluster. If both are unset, the policy depends on the image name.
                   enum: [Always, IfNotPresent, Never]
+                defaultInvitations:
+                  type: boolean
+                  description: >-
+                    Value used if `spec.oidc` is set and `spec.signIn` is not. It is true only for a cluster that already
+                    had single sign-on and invitations when this was recorded.
                 version:
                   type: string
                   description: Oldest version running on any node.

@@ -24,10 +24,28 @@ export const nodeDefaults: Readonly<Partial<Record<string, unknown>>> = { 'spec.
  * pods may run a release that still has it, so these options are always passed. `podHash` ignores the former default.
  */
 export const formerDefaults: Readonly<Record<string, NodeOptionValue>> = {
+  'auth.invitations': true,
   'events.keepDays': 0,
   'links.rejectOwnPath': false,
   'redirect.statusWithQuery': false,
 };
+
+/**
+ * Returns whether a cluster with a provider has invitations if it omits `spec.signIn`. Such a cluster does not store the
+ * former default, so the status keeps it for one that an earlier operator has reconciled.
+ */
+export function defaultInvitations({ spec, status }: ShortLinkCluster): boolean {
+  const isExisting = status?.defaultImage !== undefined;
+  return status?.defaultInvitations ?? (isExisting && spec.oidc !== undefined && spec.signIn === undefined);
+}
+
+/** The schema cannot express a default that depends on another field. */
+function withInvitations(cluster: ShortLinkCluster): object {
+  const { spec } = cluster;
+  if (spec.oidc === undefined) return cluster;
+  const invitations = spec.signIn === undefined ? defaultInvitations(cluster) : (spec.signIn.invitations ?? false);
+  return { spec: { ...spec, signIn: { ...spec.signIn, invitations } } };
+}
 
 /**
  * Converts a ShortLinkCluster's fields to node options, keyed by dotted name and ordered as in `nodeOptions`. Default
@@ -35,8 +53,9 @@ export const formerDefaults: Readonly<Record<string, NodeOptionValue>> = {
  */
 export function nodeOptionValues(cluster: ShortLinkCluster): Readonly<Record<string, NodeOptionValue>> {
   const values: Record<string, NodeOptionValue> = {};
+  const filled = withInvitations(cluster);
   for (const [path, option] of Object.entries(nodeOptions)) {
-    const value = toOptionValue(option, valueAt(cluster, path));
+    const value = toOptionValue(option, valueAt(filled, path));
     const fallback =
       option in formerDefaults ? undefined : toOptionValue(option, nodeDefaults[path] ?? schemaAt(path).default);
     if (value !== undefined && JSON.stringify(value) !== JSON.stringify(fallback)) values[option] = value;
@@ -44,7 +63,7 @@ export function nodeOptionValues(cluster: ShortLinkCluster): Readonly<Record<str
   return values;
 }
 
-function valueAt(cluster: ShortLinkCluster, path: string): unknown {
+function valueAt(cluster: object, path: string): unknown {
   let at: unknown = cluster;
   for (const name of path.split('.')) at = isFields(at) ? at[name] : undefined;
   return at;

@@ -1993,8 +1993,7 @@ export const shortLinkClusterSchema: Schema = {
           "type": "object",
           "properties": {
             "invitations": {
-              "type": "boolean",
-              "default": true
+              "type": "boolean"
             },
             "invitedSessionDays": {
               "type": "integer",
@@ -2334,6 +2333,9 @@ export const shortLinkClusterSchema: Schema = {
             "IfNotPresent",
             "Never"
           ]
+        },
+        "defaultInvitations": {
+          "type": "boolean"
         },
         "version": {
           "type": "string",

@@ -1205,8 +1205,9 @@ export interface ApiSpec {
 export interface SignInSpec {
   /**
    * Whether administrators can invite people. If false, invited people have no access until they use single sign-on.
+   * Defaults to false with `oidc`, unless `status.defaultInvitations` is true.
    */
-  readonly invitations: boolean;
+  readonly invitations?: boolean;
   /** How many days the browser of an invited person stays signed in. */
   readonly invitedSessionDays: number;
   /** How many hours a browser stays signed in after single sign-on, or after signing in with a key or token. */
@@ -1330,6 +1331,11 @@ export interface ShortLinkClusterStatus {
    * the cluster. If both are unset, the policy depends on the image name.
    */
   readonly defaultImagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
+  /**
+   * Value used if `spec.oidc` is set and `spec.signIn` is not. It is true only for a cluster that already had single
+   * sign-on and invitations when this was recorded.
+   */
+  readonly defaultInvitations?: boolean;
   /** Oldest version running on any node. */
   readonly version?: string;
   /** Number of pods. */

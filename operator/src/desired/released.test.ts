@@ -11,10 +11,10 @@ import { podHash } from './pod-hash.ts';
 import { formedFacts, withPod } from './testing/inputs.ts';
 import { recordedUid, releasedCluster, releasedImage, releasedObjects } from './testing/released-objects.ts';
 
-function inputOf(name: string, change: Fields = {}): ClusterInput {
+function inputOf(name: string, change: Fields = {}, status?: Fields): ClusterInput {
   const written = releasedCluster(name);
   const metadata = { ...(written['metadata'] as Fields), namespace: 'default', uid: recordedUid };
-  const read = readCluster({ ...written, metadata, spec: { ...(written['spec'] as Fields), ...change } });
+  const read = readCluster({ ...written, metadata, spec: { ...(written['spec'] as Fields), ...change }, status });
   if ('problems' in read) throw new Error(JSON.stringify(read.problems));
   return clusterInputOf(read.cluster, read.cluster.spec.image ?? releasedImage);
 }
@@ -50,6 +50,27 @@ describe('a cluster of release 0.10', () => {
     const variables = optionVariables(inputOf('minimal').pod);
     expect(variables).toContainEqual({ name: 'SHORTLINK_LINKS_REJECT_OWN_PATH', value: 'false' });
     expect(variables).toContainEqual({ name: 'SHORTLINK_EVENTS_KEEP_DAYS', value: '0' });
+  });
+
+  describe('with a provider', () => {
+    const provider = { api: { publicUrl: 'https://a.example' }, oidc: { issuer: 'https://id.example', clientId: 'a' } };
+    const existing = { defaultImage: releasedImage };
+    const created = { ...existing, defaultInvitations: false };
+    const releasedHash = '86b7bdd165984013';
+
+    it.each([
+      [existing, undefined, 'true'],
+      [{ ...existing, defaultInvitations: true }, undefined, 'true'],
+      [existing, { invitations: true }, 'true'],
+      [{ ...existing, defaultInvitations: true }, {}, 'false'],
+      [undefined, undefined, 'false'],
+      [created, undefined, 'false'],
+      [created, { invitations: true }, 'true'],
+    ])('the status %j and the signIn %j pass %s for invitations', (status, signIn, value) => {
+      const { pod } = inputOf('minimal', { ...provider, signIn }, status);
+      expect(optionVariables(pod)).toContainEqual({ name: 'SHORTLINK_AUTH_INVITATIONS', value });
+      expect(podHash(pod) === releasedHash).toBe(value === 'true');
+    });
   });
 
   it('gets a new option as an environment variable, which its nodes ignore', () => {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pins a cluster's default image and pull policy, so that neither an operator upgrade nor re-creating the resource
 // changes the nodes' release. The status holds them. The claims and the CA's Secret outlive it, and have a copy.
+import { defaultInvitations } from '../crd/node-option-values.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../crd/shortlink-cluster.gen.ts';
 import { imageAnnotation, pullPolicyAnnotation } from '../desired/names.ts';
 import type { PodState } from '../plan/observed.ts';
@@ -25,8 +26,8 @@ export function withDefaults(
   retained: readonly (KubeObject | undefined)[],
   defaults: ImageDefaults,
 ): ShortLinkCluster {
-  const { status } = cluster;
-  if (status?.defaultImage !== undefined) return cluster;
+  const status = { ...cluster.status, defaultInvitations: defaultInvitations(cluster) };
+  if (status.defaultImage !== undefined) return { ...cluster, status };
   const record = retained.map((one) => one?.metadata.annotations).find((one) => one?.[imageAnnotation] !== undefined);
   const defaultImage = record?.[imageAnnotation] ?? defaults.defaultImage;
   const policy = pullPolicies.find((one) => one === record?.[pullPolicyAnnotation]) ?? defaults.defaultPullPolicy;

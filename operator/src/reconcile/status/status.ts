@@ -56,7 +56,7 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
     readyPods: `${readyReplicas}/${spec.suspend ? 0 : spec.replicas}`,
     volumeSize: volumeSize(observed),
     selector: selectorText(metadata.name),
-    ...pick(before, ['defaultImage', 'defaultImagePullPolicy', 'caBundle']),
+    ...pick(before, ['defaultImage', 'defaultImagePullPolicy', 'defaultInvitations', 'caBundle']),
     ...input.records,
     ...seen,
     ...levelStatus(input),
