@@ -1526,7 +1526,7 @@ export interface Change {
     readonly forwardQuery?: boolean | null;
     /** Appends the path that follows the code to the destination. */
     readonly forwardPath?: boolean | null;
-    /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+    /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
     readonly confirmVisit?: boolean | null;
     /** Clicks cause link.clicked events, which webhooks can receive. */
     readonly reportClicks?: boolean | null;
@@ -2249,7 +2249,7 @@ export interface ExportedLink {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2306,7 +2306,7 @@ export interface ExportedVersion {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2371,7 +2371,7 @@ export interface FoundLink {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2545,7 +2545,7 @@ export interface ImportedLink {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2601,7 +2601,7 @@ export interface ImportedVersion {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2785,7 +2785,7 @@ export interface Link {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2855,7 +2855,7 @@ export interface LinkChanges {
   readonly forwardQuery?: boolean | null;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean | null;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean | null;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean | null;
@@ -3139,7 +3139,7 @@ export interface NewLink {
   readonly forwardQuery?: boolean | null;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean | null;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean | null;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean | null;
@@ -4138,7 +4138,7 @@ export interface TrashedLink {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;

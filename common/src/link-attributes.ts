@@ -109,7 +109,8 @@ export const booleanOptions = {
     flag: 'confirm-visit',
     label: 'Confirm visits',
     isRestriction: true,
-    description: 'Visitors must press a button first, so that mail scanners cannot use up a limited link.',
+    description:
+      'Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit.',
   },
   reportClicks: {
     tag: 21,

@@ -31,7 +31,7 @@ async function writeOptions(node: TestNode, round: number): Promise<Query[]> {
     described: { title: 'Zoë’s page', tags: ['one', 'two'], notes: 'Two\nlines' },
     future: { validFrom: '2999-01-01T00:00:00Z' },
     secret: { password: 'open sesame' },
-    used: { maxVisits: 1, expiredUrl: `${url}used` },
+    used: { maxVisits: 1, confirmVisit: false, expiredUrl: `${url}used` },
     rules: { rules },
     query: { forwardQuery: true },
     文档: {},

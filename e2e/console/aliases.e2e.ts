@@ -15,7 +15,7 @@ async function visitAlias(): Promise<Response> {
 }
 
 test("an alias rescues a misprint, within its target's limit and statistics", async () => {
-  await site.api.createLink({ body: { code: 'menu', url, maxVisits: 1, forwardQuery: true } });
+  await site.api.createLink({ body: { code: 'menu', url, maxVisits: 1, confirmVisit: false, forwardQuery: true } });
   const page = await site.open();
   await signIn(page, adminToken);
   await field(page, 'Long URL').fill('https://go.example.com/menu');

@@ -232,7 +232,7 @@ test('visits that an expired or used-up link sends to its fallback URL are liste
   const link = { url: 'https://example.com/', expiredUrl: 'https://example.com/over', tags: ['over'] };
   const expiresAt = new Date(Date.now() - 60_000).toISOString();
   await site.api.importLinks({ body: { links: [{ ...link, code: 'ended', expiresAt }] } });
-  await site.api.createLink({ body: { ...link, code: 'once', maxVisits: 1 } });
+  await site.api.createLink({ body: { ...link, code: 'once', maxVisits: 1, confirmVisit: false } });
   for (const code of ['ended', 'ended', 'once', 'once'])
     await fetch(`${site.cluster.node(1).redirect}/${code}?qr`, { redirect: 'manual' });
   const page = await site.open('/overview?tag=over');

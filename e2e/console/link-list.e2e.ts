@@ -87,8 +87,8 @@ test('rows in the link list show visit counts, a "Domain removed" badge and righ
   await site.api.putDomain({ domain: 'old.example', body: {} });
   await create('orphan', { domain: 'old.example', tags: ['rows'] });
   await site.api.deleteDomain({ domain: 'old.example' });
-  await create('once', { maxVisits: 1, tags: ['rows'] });
-  await create('five', { maxVisits: 5, tags: ['rows'], url: `${url}שלום`, title: 'שלום!' });
+  await create('once', { maxVisits: 1, confirmVisit: false, tags: ['rows'] });
+  await create('five', { maxVisits: 5, confirmVisit: false, tags: ['rows'], url: `${url}שלום`, title: 'שלום!' });
   for (const code of ['once', 'five', 'five'])
     await fetch(`${site.cluster.node(0).redirect}/${code}`, {
       redirect: 'manual',

@@ -95,7 +95,7 @@ test('if "Confirm visits" is cleared, creates a link that has a visit limit but 
 test('a visitor confirms a one-time link in the browser', async () => {
   await using web = await destinationSite();
   const destination = `http://127.0.0.1:${(web.address() as AddressInfo).port}/`;
-  await site.api.createLink({ body: { url: destination, code: 'mailed', maxVisits: 1, confirmVisit: true } });
+  await site.api.createLink({ body: { url: destination, code: 'mailed', maxVisits: 1 } });
   const page = await (await site.open()).context().newPage();
   await page.goto(`${site.cluster.node(0).redirect}/mailed`);
   await page.reload();

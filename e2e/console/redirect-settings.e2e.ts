@@ -45,7 +45,7 @@ async function expectOneClick(code: string): Promise<void> {
 }
 
 test('sets a redirect status, after explaining its conflict with another option', async () => {
-  await site.api.createLink({ body: { url, code: 'moved', maxVisits: 5 } });
+  await site.api.createLink({ body: { url, code: 'moved', maxVisits: 5, confirmVisit: false } });
   const page = await site.open('/links/moved?tab=settings');
   await signIn(page, adminToken);
   await field(page, 'Redirect status').selectOption('308 Permanent Redirect');

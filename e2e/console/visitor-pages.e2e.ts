@@ -48,7 +48,7 @@ test('every visitor page is accessible and loads no additional resources', async
   const links = {
     expired: { expiresAt },
     early: { validFrom: '2999-01-01T00:00:00Z' },
-    used: { maxVisits: 1 },
+    used: { maxVisits: 1, confirmVisit: false },
     locked: { password: 'p' },
     confirm: { confirmVisit: true },
   };

@@ -18,7 +18,7 @@ const period = { clicks: 1, fallbacks: 1 };
  * @returns the token of the shared report
  */
 export async function writePastCampaign(api: Api.Methods, { redirect }: TestNode): Promise<string> {
-  await api.createLink({ body: { code, url, rules: [rule], maxVisits: 1, expiredUrl } });
+  await api.createLink({ body: { code, url, rules: [rule], maxVisits: 1, confirmVisit: false, expiredUrl } });
   const headers = { 'user-agent': userAgents.chrome, 'accept-language': 'de' };
   for (const location of [rule.url, expiredUrl]) {
     const response = await fetch(`${redirect}/${code}`, { redirect: 'manual', headers });

@@ -226,7 +226,9 @@ test(
   async () => {
     const everywhere = async (code: string) => Promise.all(cluster.nodes.map(async (node) => visit(node, code)));
     await create('proof');
-    await apiOf(0).createLink({ body: { code: 'ticket', url: 'https://example.com/', maxVisits: 6 } });
+    await apiOf(0).createLink({
+      body: { code: 'ticket', url: 'https://example.com/', maxVisits: 6, confirmVisit: false },
+    });
     for (const code of ['proof', 'ticket']) {
       // These visits fill the caches, and are still buffered at the reset.
       await everywhere(code);

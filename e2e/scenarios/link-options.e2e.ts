@@ -68,10 +68,10 @@ it('link options, visit counts and purges survive an upload to chunks, a shard s
   await using lost = await TestCluster.start({ nodes: 3, shards: 1, set });
   const links = linksAt(lost.node(0));
   await run(lost, 'link', 'create', url, '--code', 'locked', '--password', 'sésame');
-  await run(lost, 'link', 'create', url, '--code', 'a-once', '--max-visits', '1');
+  await run(lost, 'link', 'create', url, '--code', 'a-once', '--max-visits', '1', '--no-confirm-visit');
   await run(lost, 'link', 'create', url, '--code', 'mailed', '--confirm-visit');
   await links.create({ url, code: 'template', urlTemplate: `${url}?q={1}` });
-  await links.create({ url, code: 'z-seven', maxVisits: 7 });
+  await links.create({ url, code: 'z-seven', maxVisits: 7, confirmVisit: false });
   await links.create({ url, code: 'early', validFrom: '2090-01-01T00:00:00Z' });
   await links.create({ url, code: 'purged' });
   const soon = new Date(Date.now() + 4000).toISOString();
@@ -117,8 +117,8 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
   await links.create({ url, code: 'mailed', confirmVisit: true });
   await links.create({ url, code: 'template', urlTemplate: `${url}?q={1}` });
   await links.create({ url, code: 'early', validFrom: '2090-01-01T00:00:00Z' });
-  await links.create({ url, code: 'ended', maxVisits: 1, expiredUrl });
-  for (const code of ['a-once', 'z-seven']) await links.create({ url, code, maxVisits: 1 });
+  await links.create({ url, code: 'ended', maxVisits: 1, confirmVisit: false, expiredUrl });
+  for (const code of ['a-once', 'z-seven']) await links.create({ url, code, maxVisits: 1, confirmVisit: false });
   for (const code of ['a-once', 'z-seven', 'ended', 'purged'])
     expect((await visitWithRetry(lost.node(0), code)).location).toBe(url);
   expect(await run(lost, 'link', 'purge', 'purged')).toMatch(/Backups keep its data until 20/);
@@ -131,7 +131,7 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
   );
   await expectOptions(lost);
   await run(lost, 'backup', 'create', 'all', '--wait');
-  await links.create({ url, code: 'late', maxVisits: 1 });
+  await links.create({ url, code: 'late', maxVisits: 1, confirmVisit: false });
   expect((await visit(survivor, 'late')).location).toBe(url);
   expect((await visit(survivor, 'late')).status).toBe(410);
   for (const node of [lost.node(0), lost.node(1)]) await node.kill();
@@ -159,8 +159,8 @@ it(
   async () => {
     await using cluster = await TestCluster.start({ nodes: 3, shards: 1 });
     const links = linksAt(cluster.node(0));
-    await links.create({ url, code: 'limited', maxVisits: 150 });
-    await links.create({ url, code: 'once', maxVisits: 1 });
+    await links.create({ url, code: 'limited', maxVisits: 150, confirmVisit: false });
+    await links.create({ url, code: 'once', maxVisits: 1, confirmVisit: false });
     await links.create({ url, code: 'locked', password: 'p' });
     await links.create({ url, code: 'query', forwardQuery: true });
     const leader = await cluster.leader();

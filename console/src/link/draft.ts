@@ -130,7 +130,8 @@ export function newLinkOf(draft: Draft): Api.NewLink {
     ...(expiresAt && { expiresAt: new Date(expiresAt).toISOString() }),
     ...(validFrom && { validFrom: new Date(validFrom).toISOString() }),
     ...(password && { password }),
-    ...(maxVisits && { maxVisits: Number(maxVisits) }),
+    // The node would otherwise turn the confirmation on.
+    ...(maxVisits && { maxVisits: Number(maxVisits), confirmVisit: draft.confirmVisit !== '' }),
     ...(redirectStatus && { redirectStatus: Number(redirectStatus) }),
     ...Object.fromEntries(booleanOptionNames.filter((name) => draft[name]).map((name) => [name, true])),
   };

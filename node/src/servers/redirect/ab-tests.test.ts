@@ -25,7 +25,7 @@ test('a rule takes exactly its share of the visits that reach and match it', () 
 
 test.each([
   ['no form', {}, undefined],
-  ['a visit limit', { maxVisits: 100 }, undefined],
+  ['a visit limit', { maxVisits: 100, confirmVisit: false }, undefined],
   ['a confirmation', { confirmVisit: true }, ''],
   ['a password', { password: 'open' }, 'password=open'],
 ])(

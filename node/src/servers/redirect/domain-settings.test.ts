@@ -91,7 +91,7 @@ describe('the preview page', () => {
     const { create, links, get, visit } = await startRedirects({ domain });
     const restricted = {
       password: { password: 'secret' },
-      limited: { maxVisits: 1 },
+      limited: { maxVisits: 1, confirmVisit: false },
       confirmed: { confirmVisit: true },
       scheduled: { validFromMs: 4e12 },
       disabled: {},

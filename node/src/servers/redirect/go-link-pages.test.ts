@@ -66,7 +66,7 @@ describe("path suffixes after a link's code", () => {
     await create('secret', { forwardPath, password: 'p' });
     expect([await visit('/secret/x'), outcomeOf(await post('/secret/x', 'password=q'))]).toEqual(['200', '403']);
     expect(outcomeOf(await post('/secret/x', 'password=p'))).toBe(`303 ${base}/secret/x`);
-    await create('once', { forwardPath, maxVisits: 1 });
+    await create('once', { forwardPath, maxVisits: 1, confirmVisit: false });
     expect(await visit('/once/..', ...browser)).toBe('404');
     expect(await visit('/once/x', ...browser)).toBe(`302 ${base}/once/x`);
     expect([await visit('/once/y', ...browser), await visit('/once', ...browser)]).toEqual(['410', '410']);
@@ -108,7 +108,7 @@ describe.each([false, true])('when isGoLinkDomain is %s,', (isGoLinkDomain) => {
 
   it('without a quorum, a template is used only if the stale data has no link with the exact code', async () => {
     const { get, visit, create, quorum } = await withExactCodes();
-    await create('once', { forwardPath, maxVisits: 1 });
+    await create('once', { forwardPath, maxVisits: 1, confirmVisit: false });
     await create('plain');
     expect(await get('/gh/x')).not.toContain('Age:');
     quorum.isLost = true;

@@ -194,9 +194,9 @@ describe('password protection', () => {
   });
 });
 
-describe('maxVisits', () => {
+describe('maxVisits without confirmVisit', () => {
   it('admits exactly maxVisits of many concurrent visitors, and admits more after the limit is raised', async () => {
-    await create({ maxVisits: 3 });
+    await create({ maxVisits: 3, confirmVisit: false });
     const outcomes = await Promise.all(Array.from({ length: 30 }, async () => outcome(await get())));
     expect(outcomes.toSorted()).toEqual([...Array(3).fill(`302 ${url}`), ...Array(27).fill('410')]);
     await links.update('a', { maxVisits: 4, expiredUrl }, options);
@@ -204,7 +204,7 @@ describe('maxVisits', () => {
   });
 
   it('does not reset the visit count when a deleted link is restored', async () => {
-    await create({ maxVisits: 1 });
+    await create({ maxVisits: 1, confirmVisit: false });
     await get();
     await links.delete('a', options);
     await links.restore('a', options);
@@ -212,19 +212,27 @@ describe('maxVisits', () => {
   });
 
   it('does not count previews, bots, prefetches, HEAD requests or wrong passwords as visits', async () => {
-    await create({ maxVisits: 1 });
+    await create({ maxVisits: 1, confirmVisit: false });
     await create({ code: 'b', maxVisits: 1, password: 'p' });
     const fields = ['User-Agent: Slackbot 1.0', 'User-Agent: Googlebot/2.1', 'Purpose: prefetch'];
-    fields.push('User-Agent: Mozilla/4.0 (compatible; ms-office; MSOffice 16)', 'User-Agent: okhttp/4.12.0');
+    fields.push('User-Agent: Mozilla/4.0 (compatible; ms-office; MSOffice 16)');
     const pages = await Promise.all([...fields.map(async (field) => get('/a', field)), send(head('HEAD /a'))]);
-    expect([...pages, await post('password=q', '/b')].map(outcome)).toEqual([...Array(6).fill('200'), '403']);
+    expect([...pages, await post('password=q', '/b')].map(outcome)).toEqual([...Array(5).fill('200'), '403']);
     expect(pages.join('')).not.toContain('secret');
     expect([await post(''), await post('password=p', '/b')].map(outcome)).toEqual([`303 ${url}`, `303 ${url}`]);
     expect([await post(''), await get('/b')].map(outcome)).toEqual(['410', '410']);
   });
 
+  it.each(['curl/8.5.0', 'okhttp/4.12.0', 'Daily%20News/42 CFNetwork/1498.700.2 Darwin/23.6.0'])(
+    'admits %s',
+    async (agent) => {
+      await create({ maxVisits: 1, confirmVisit: false });
+      expect([await get('/a', `User-Agent: ${agent}`), await get()].map(outcome)).toEqual([`302 ${url}`, '410']);
+    },
+  );
+
   it('returns 503 if the visit cannot be committed', async () => {
-    await create({ maxVisits: 1 });
+    await create({ maxVisits: 1, confirmVisit: false });
     shards.write = async () => Promise.reject(new ServiceError('unavailable', 'no quorum'));
     expect(outcome(await get())).toBe('503');
   });
@@ -232,8 +240,15 @@ describe('maxVisits', () => {
 
 describe('confirmVisit', () => {
   it('a one-time link is not used up until a visitor submits the confirmation form', async () => {
-    await create({ maxVisits: 1, confirmVisit: true, forwardQuery: true });
-    const agents = [windows, 'Go-http-client/1.1', 'python-requests/2.32.3', ''];
+    await create({ maxVisits: 1, forwardQuery: true });
+    const agents = [
+      windows,
+      'Go-http-client/1.1',
+      'python-requests/2.32.3',
+      '',
+      'VLC/3.0.20 LibVLC/3.0.20',
+      'Shop/1 CFNetwork/1498.700.2 Darwin/23.6.0',
+    ];
     const pages = await Promise.all(agents.map(async (agent) => get('/a', `User-Agent: ${agent}`)));
     for (const page of pages) expect(page).toMatch(/^HTTP\/1.1 200 .*<form method="post">/s);
     expect(pages.join('')).not.toContain('secret');

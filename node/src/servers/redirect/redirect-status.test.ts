@@ -37,7 +37,7 @@ it('does not forward a form that was opened before the status replaced the passw
 
 it.each([
   ['password', { password: 'secret' }],
-  ['maxVisits', { maxVisits: 1 }],
+  ['maxVisits', { maxVisits: 1, confirmVisit: false }],
   ['confirmVisit', { confirmVisit: true }],
   ['validFrom', { validFromMs: 1 }],
   ['expiredUrl', { expiredUrl: url }],

@@ -7,7 +7,7 @@ const admitted = '303 https://example.org/once';
 
 async function start(link: object) {
   const server = await startRedirects();
-  await server.create('once', { maxVisits: 1, ...link });
+  await server.create('once', { maxVisits: 1, confirmVisit: false, ...link });
   const formOf = (page: string): string => `form=${/name="form" value="(\w+)"/.exec(page)?.[1]}`;
   const open = async (...fields: string[]) => formOf(await server.get('/once', ...fields));
   const submit = async (body: string) => outcomeOf(await server.post('/once', body));

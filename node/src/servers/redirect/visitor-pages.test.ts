@@ -10,7 +10,7 @@ const summaryOf = (response: string): string => `${response.slice(9, 12)} ${/<h1
 it('shows browsers why a link does not redirect, and sends a minimal error page to other clients', async () => {
   const { create, get, links, shards, quorum } = await startRedirects();
   await create('expired', { expiresAtMs: shards.nowMs + 1 });
-  await create('used', { maxVisits: 1 });
+  await create('used', { maxVisits: 1, confirmVisit: false });
   await create('secret', { password: 'p' });
   await create('confirm', { confirmVisit: true });
   await create('deleted');

@@ -3,7 +3,6 @@
 // client sends.
 import Bowser from 'bowser';
 import { isbot } from 'isbot';
-import { isMobileBrowser } from './mobile-browsers.ts';
 import { appOf } from './sources.ts';
 
 export type Device = 'desktop' | 'mobile' | 'tablet' | 'tv';
@@ -17,8 +16,6 @@ export interface UserAgent {
   readonly app?: string | undefined;
   /** The operating system, as redirect rules name it. */
   readonly system?: string | undefined;
-  /** True for a tool that both scanners and people use, and for a mobile browser or app whose header resembles a bot's. */
-  readonly isAmbiguous?: boolean | undefined;
 }
 
 /**
@@ -42,26 +39,29 @@ const officeFetchers =
   /\bms-?office\b|^microsoft office|^outlook-(?:ios|android)\/|\) (?:word|excel|powerpoint)\/[\d.]+$/i;
 
 /**
- * Command-line tools and HTTP libraries. The `isbot` package classifies them as bots, but they act on a user's command,
- * as in `curl -L SHORT_URL | sh`. The manual advises apps to send `ShortlinkApp`.
+ * Command-line tools and HTTP libraries. `isbot` takes many for bots, but they act on a user's command, as in
+ * `curl -L SHORT_URL | sh`.
  */
-const httpClients =
-  /^(?:curl|wget|httpie|node|node-fetch|undici|axios|python-requests|python-urllib|python-httpx|go-http-client|shortlinkapp)(?:\/\S*)?(?: \([\w-]*\))?$|powershell\//i;
+const httpClients: readonly RegExp[] = [
+  /^(?:curl|wget|httpie|node|node-fetch|undici|axios|python-requests|python-urllib3?|python-httpx|go-http-client|okhttp|java|java-http-client|apache-httpclient|postmanruntime|insomnia|python\/\S+ aiohttp|guzzlehttp|ruby|faraday|libwww-perl|deno|bun|got|restsharp|shortlinkapp)(?:\/\S*| v[\w.+-]+)?(?: \((?:[\w-]*|java\/[\w.+-]+|https:\/\/github\.com\/sindresorhus\/got)\))?$/i,
+  /powershell\/|^dalvik\/\S+ \(.*\)$|^dart\/\S+ \(dart:io\)$|^ktor[ -]client$/i,
+  // These begin with the name of an app, in which `isbot` would match words such as `news`.
+  /^[^/()]+(?:\/\S+| \(unknown version\)) cfnetwork\/\S+ darwin\/\S+(?: \(\w+\))?$/i,
+  /\) alamofire\/\S+$|^[^/()]+\/\S+ \([^()]*; scale\/[\d.]+\)$/i,
+];
+/** Words with which a crawler announces itself in the header of an HTTP library. The URL of `got` is its default. */
+const crawlerWords = /^[^(]*(?:bot\b|crawl|spider)|^(?!got\b).*https?:/i;
 
-/**
- * Other general-purpose clients. Their requests count as clicks too, but they must confirm each visit to a link with a
- * visit limit.
- */
-const ambiguousClients =
-  /^(?:okhttp|java|java-http-client|apache-httpclient|postmanruntime|insomnia|python\/\S+ aiohttp|python-urllib3|guzzlehttp|ruby|faraday|libwww-perl|deno|bun|got|restsharp)(?:(?:\/| v)[\w.+-]+)?(?: \((?:java\/[\w.+-]+|https:\/\/github\.com\/sindresorhus\/got)\))?$/i;
+const mobileBrowser = /^Mozilla\/5\.0 \((?:Linux[;,][^)]*Android|iP(?:hone|ad|od))/;
+/** The model follows the Android version and an optional locale. */
+const androidModel = /(?<=Android [\d.]{1,10};)(?: [a-z]{2}[-_][a-z]{2};)?[^;:)/]*(?=[;)]| Build\/)/i;
+/** Android's web view has `wv` or `Version/4.0 Chrome`, and that of iOS lacks the Safari token. */
+const webView = /; wv\b|\bVersion\/4\.0 Chrome\/|WebView|\bMobile\/\w+ (?!.*Safari\/)/;
+/** Words with which a program announces itself, even in a web view. */
+const automation = /bot\b|crawl|spider|headless|preview|monitor|lighthouse|compatible|https?:/i;
 
-/**
- * The default headers of mobile apps' HTTP libraries. Most begin with the name of the app, in which `isbot` would match
- * words such as `news`.
- */
-const appClients =
-  /^[^/()]+(?:\/\S+| \(unknown version\)) cfnetwork\/\S+ darwin\/\S+(?: \(\w+\))?$|\) alamofire\/\S+$|^[^/()]+\/\S+ \([^()]*; scale\/[\d.]+\)$|^dalvik\/\S+ \(.*\)$|^dart\/\S+ \(dart:io\)$|^ktor[ -]client$/i;
-const crawlerWords = /^[^(]*(?:bot\b|crawl|spider)|https?:/i;
+/** Browsers on iOS keep a token such as `CriOS/147` when they pose as a Mac to request desktop pages. */
+const iosBrowser = /\wiOS\//;
 
 /**
  * The known browser names. Bowser's result is checked against this set, because Bowser returns part of the header as
@@ -75,41 +75,51 @@ export const browserNames: readonly string[] = [...browsers, 'HTTP client'];
 const devices: readonly Device[] = ['desktop', 'mobile', 'tablet', 'tv'];
 const systems = ['ios', 'android', 'windows', 'macos', 'linux'];
 
-/** Whether the request may be automated, in which case it must not consume one of a link's limited visits. */
-export function mayBeAutomatic({ kind, isAmbiguous }: UserAgent): boolean {
-  return kind !== 'person' || isAmbiguous === true;
-}
-
 export function classifyUserAgent(header: string): UserAgent {
   const text = header.slice(0, userAgentMaxLength);
   if (text === '') return { kind: 'person' };
   if (previewFetchers.test(text) || text === samsungMessages) return { kind: 'preview' };
-  if (httpClients.test(text)) return { kind: 'person', browser: 'HTTP client' };
-  if (ambiguousClients.test(text)) return { kind: 'person', browser: 'HTTP client', isAmbiguous: true };
-  const resemblesBot = isbot(text);
-  const parsed: UserAgent = resemblesBot && !isMobileBrowser(text) ? { kind: 'bot' } : parse(text, resemblesBot);
-  const isApp = appClients.test(text) && !crawlerWords.test(text) && !officeFetchers.test(text);
-  return isApp ? { ...parsed, kind: 'person', browser: 'HTTP client', isAmbiguous: resemblesBot } : parsed;
+  if (isHttpClient(text)) {
+    const { system, device, app } = parse(text);
+    // Apps match the rules of their system. Only those on iOS say whether they run on a phone or a tablet.
+    if (system === 'ios') return { kind: 'person', browser: 'HTTP client', app, system, device };
+    return { kind: 'person', browser: 'HTTP client', app, system: system === 'android' ? system : undefined };
+  }
+  return isbot(text) && !isMobileBrowser(text) ? { kind: 'bot' } : parse(text);
 }
 
-function parse(text: string, resemblesBot: boolean): UserAgent {
+function isHttpClient(text: string): boolean {
+  return httpClients.some((pattern) => pattern.test(text)) && !crawlerWords.test(text) && !officeFetchers.test(text);
+}
+
+/**
+ * Whether a header that `isbot` has matched is better explained by the name of a device or an app. It searches the whole
+ * header for words such as "news" and "discovery", but on a phone the header also contains those two arbitrary names.
+ */
+function isMobileBrowser(userAgent: string): boolean {
+  if (!mobileBrowser.test(userAgent)) return false;
+  const withoutModel = userAgent.replace(androidModel, ' K');
+  return !isbot(withoutModel) || (webView.test(withoutModel) && !automation.test(withoutModel));
+}
+
+function parse(text: string): UserAgent {
   try {
     const parser = Bowser.getParser(text, true);
     const [browser, platform] = [parser.getBrowserName(), parser.getPlatformType()];
     const system = parser.getOSName(true);
+    const posesAsMac = system === 'macos' && iosBrowser.test(text);
     return {
       // Keep the system and device for Office fetchers too. Office may open the redirect's destination in the browser,
       // so device rules must still apply.
       kind: officeFetchers.test(text) ? 'preview' : 'person',
-      system: systems.find((name) => name === system),
-      device: devices.find((device) => device === platform),
+      system: posesAsMac ? 'ios' : systems.find((name) => name === system),
+      device: posesAsMac ? undefined : devices.find((device) => device === platform),
       browser: browsers.has(browser) ? browser : undefined,
       app: appOf(text),
-      isAmbiguous: resemblesBot,
     };
   } catch {
     // Ignore parser errors. An uncaught error would terminate the process, which a request header must never be able to
     // do.
-    return { kind: 'person', isAmbiguous: resemblesBot };
+    return { kind: 'person' };
   }
 }

@@ -5,7 +5,6 @@ import { userAgents } from '../../../../e2e/harness/user-agents.ts';
 import { preferredLanguage } from './language.ts';
 import { referrerHost } from './referrer.ts';
 import { sourceOf } from './sources.ts';
-import { mayBeAutomatic } from './user-agent.ts';
 import { VisitorClassifier } from './visitors.ts';
 
 const classifier = new VisitorClassifier({ countryOf: (peer, forwardedFor) => `${peer}|${forwardedFor}` });
@@ -57,34 +56,39 @@ test.each([
   'Python/3.11 aiohttp/3.9.1',
   'Faraday v2.7',
   'got (https://github.com/sindresorhus/got)',
-])('counts a request from %s as a click that may be automated', (userAgent) => {
+  'got/8.3.2 (https://github.com/sindresorhus/got)',
+])('counts a request from %s as a click', (userAgent) => {
   const visitor = classify([`User-Agent: ${userAgent}`]);
   expect(visitor).toMatchObject({ kind: 'person', browser: 'HTTP client' });
-  expect(mayBeAutomatic(visitor)).toBe(true);
   expect(classify([`User-Agent: ${userAgent} examplebot`]).kind).toBe('bot');
 });
 
 test.each([
-  ['ShortlinkApp', false],
-  ['Shop/42 CFNetwork/1498.700.2 Darwin/23.6.0', false],
-  ['Daily%20News/42 CFNetwork/1498.700.2 Darwin/23.6.0', true],
-  ['Daily News/1.0 (com.example.news; build:1; iOS 18.3.0) Alamofire/5.9.1', true],
-  ['Dart/3.4 (dart:io)', false],
-  ['Ktor client', true],
-  ['ktor-client', true],
-])('counts a request from the app %s as a click that matches no device rule', (userAgent, mustConfirm) => {
+  'ShortlinkApp',
+  'Wget/1.20.3 (linux-gnu)',
+  'Mozilla/5.0 (Windows NT 10.0; Microsoft Windows 10.0.22631; en-US) PowerShell/7.4.1',
+  'Shop/42 CFNetwork/1498.700.2 Darwin/23.6.0',
+  'Daily%20News/42 CFNetwork/1498.700.2 Darwin/23.6.0',
+  'Daily News/1.0 (com.example.news; build:1; iOS 18.3.0) Alamofire/5.9.1',
+  'Dart/3.4 (dart:io)',
+  'Ktor client',
+  'ktor-client',
+])('counts a request from the client %s as a click that matches no device rule', (userAgent) => {
   const visitor = classify([`User-Agent: ${userAgent}`]);
   expect(visitor).toMatchObject({ kind: 'person', browser: 'HTTP client', device: undefined, system: undefined });
-  expect(mayBeAutomatic(visitor)).toBe(mustConfirm);
 });
 
+const mac = 'Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) AppleWebKit/605.1.15 (KHTML, like Gecko)';
+
 test.each([
-  ['Shop/1.0 (iPhone; iOS 18.3; Scale/3.00)', 'ios'],
-  ['Dalvik/2.1.0 (Linux; U; Android 14; Pixel 8 Build/AP2A.240805.005)', 'android'],
-])('the app %s matches the rules for %s', (userAgent, system) => {
-  const visitor = classify([`User-Agent: ${userAgent}`]);
-  expect(visitor).toMatchObject({ kind: 'person', browser: 'HTTP client', device: expect.any(String), system });
-  expect(mayBeAutomatic(visitor)).toBe(false);
+  ['Shop/1.0 (iPhone; iOS 18.3; Scale/3.00)', ['mobile', 'ios']],
+  ['Dalvik/2.1.0 (Linux; U; Android 14; Pixel 8 Build/AP2A.240805.005)', ['android']],
+  [`${mac} CriOS/147 Version/11.1.1 Safari/605.1.15`, ['ios']],
+  [`${mac} EdgiOS/131 Version/16.0 Safari/605.1.15`, ['ios']],
+  [`${mac} FxiOS/133 Version/16.0 Safari/605.1.15`, ['tablet', 'ios']],
+  [`${mac} Version/18.0 Safari/605.1.15`, ['desktop', 'macos']],
+])('%s matches the device rules for %s', (userAgent, devices) => {
+  expect(classifier.traitsOf(`GET /a HTTP/1.1\r\nUser-Agent: ${userAgent}\r\n\r\n`, 'peer').devices).toEqual(devices);
 });
 
 test('ignores the Referer header of a POST request', () => {
@@ -179,7 +183,6 @@ test.each([
 ])('counts a click despite the name of the app or device in %s', (field, system) => {
   const visitor = classify([field]);
   expect(visitor).toMatchObject({ kind: 'person', system });
-  expect(mayBeAutomatic(visitor)).toBe(true);
 });
 
 test.each([

@@ -34,7 +34,7 @@ export class VisitorClassifier {
   /** `head` is a well-formed HTTP/1.x request head, decoded as Latin-1. */
   classify(head: string, peerAddress: string): Visitor {
     const { userAgent, referrer: given, forwardedFor, isPrefetch } = fieldsOf(head);
-    const { kind, device, system, browser, app, isAmbiguous } = this.#agentOf(userAgent);
+    const { kind, device, system, browser, app } = this.#agentOf(userAgent);
     const isHead = head.trimStart().startsWith('HEAD ');
     // The referrer of a submitted form is the short link itself.
     const referrer = head.trimStart().startsWith('POST ') ? '' : given;
@@ -46,7 +46,6 @@ export class VisitorClassifier {
       system,
       browser,
       app,
-      isAmbiguous,
       country: this.#geolocator.countryOf(peerAddress, forwardedFor, head),
       isScan: scanRequest.test(head),
       hasReferrer: referrer !== '',

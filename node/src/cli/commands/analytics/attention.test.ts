@@ -17,7 +17,7 @@ test('every printed fix is a command that removes its entry', async () => {
     off: {},
     gone: {},
     old: { expiresAt: expiryIn(1000) },
-    once: { maxVisits: 1 },
+    once: { maxVisits: 1, confirmVisit: false },
     soon: { validFrom: '2031-01-01T00:00:00Z' },
     page: { url: dead },
     fallback: { maxVisits: 9, expiredUrl: dead },

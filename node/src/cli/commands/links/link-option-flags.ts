@@ -71,9 +71,14 @@ export const optionFlags = {
   'redirect-status': { kind: 'string', unit: 'STATUS', help: `${redirectStatus.description} ${removal}` },
 } as const;
 
+const offFlags = booleanFlags('no-');
+
+/** Turn off the options that a new link can have by default. */
+export const optionDefaultFlags = { 'no-confirm-visit': offFlags['no-confirm-visit'] } as const;
+
 export const optionRemovalFlags = {
   'no-password': { kind: 'bool', default: false, help: 'Remove the password.' },
-  ...booleanFlags('no-'),
+  ...offFlags,
 } as const;
 
 type OptionFlags = Readonly<

@@ -15,7 +15,7 @@ import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
 import { StalenessWarning } from '../../output/staleness-warning.ts';
 import { attributeFlags, attributesOfFlags } from './link-attribute-flags.ts';
-import { optionFlags, optionRemovalFlags, optionsOfFlags } from './link-option-flags.ts';
+import { optionDefaultFlags, optionFlags, optionRemovalFlags, optionsOfFlags } from './link-option-flags.ts';
 
 export const mutationFlags = {
   'idempotency-key': {
@@ -57,6 +57,7 @@ export const linkCreate = command({
     ...attributeFlags,
     ...expiryFlags,
     ...optionFlags,
+    ...optionDefaultFlags,
     ...mutationFlags,
     near: {
       kind: 'string',

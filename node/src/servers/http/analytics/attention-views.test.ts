@@ -74,11 +74,11 @@ test('links that end as intended, and those with few visits, are no tasks', asyn
     survey: [month, 2],
     early: [scheduled, 10],
     proof: [scheduled, 9],
-    once: [{ maxVisits: 1 }, 12],
+    once: [{ maxVisits: 1, confirmVisit: false }, 12],
     webinar: [ending, 3],
     quiet: [ending, 2],
     tickets: [{ ...ending, expiredUrl: url }, 5],
-    voucher: [{ ...ending, maxVisits: 99 }, 5],
+    voucher: [{ ...ending, maxVisits: 99, confirmVisit: false }, 5],
     weekend: [{ ...ending, validFrom: expiryIn(30 * dayMs) }, 5],
   } as const;
   for (const [code, [fields]] of Object.entries(links)) await api.createLink({ body: { code, url, ...fields } });

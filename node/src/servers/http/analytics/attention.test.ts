@@ -31,7 +31,7 @@ test('links count the people that they turn away, apart from clicks, until they 
   const { node, api, visit, listed, expiryIn } = await withDisabledLink();
   await api.createLink({ body: { code: 'old', url, expiresAt: expiryIn(1000) } });
   await api.createLink({ body: { code: 'fallback', url, expiresAt: expiryIn(1000), expiredUrl: url } });
-  await api.createLink({ body: { code: 'once', url, maxVisits: 1 } });
+  await api.createLink({ body: { code: 'once', url, maxVisits: 1, confirmVisit: false } });
   await api.createLink({ body: { code: 'soon', url, validFrom: '2031-01-01T00:00:00Z' } });
   for (const one of ['gone', 'blocked']) await api.createLink({ body: { code: one, url } });
   await api.deleteLink({ code: 'gone' });

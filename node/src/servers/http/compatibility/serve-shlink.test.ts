@@ -174,6 +174,13 @@ test('health needs no key, and follows readiness', async () => {
   expect(await send('/rest/v3/health')).toMatchObject({ status: 200, body: { status: 'pass' } });
 });
 
+test('a link with a visit limit redirects without a confirmation, as in Shlink', async () => {
+  const { shlink, api } = await startCompatibleApi();
+  await shlink('POST', '/short-urls', { longUrl, customSlug: 'once', maxVisits: 1 });
+  const link = await api.links.get('once', { deadlineMs: Infinity, consistency: 'linearizable' });
+  expect([link.maxVisits, link.confirmVisit]).toEqual([1, undefined]);
+});
+
 test('version 1 works, and a body is a form or JSON of any content type', async () => {
   const { send } = await startCompatibleApi();
   const json = JSON.stringify({ longUrl, tags: ['a'], findIfExists: true, maxVisits: 5 });

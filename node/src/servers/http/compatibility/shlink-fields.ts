@@ -76,6 +76,8 @@ export async function newLinkOf(
   const link = {
     ...changes,
     forwardQuery: changes['forwardQuery'] ?? true,
+    // Shlink redirects at once, also if the link has a visit limit.
+    confirmVisit: false,
     code,
     codeLength: slug === undefined ? scalarOf(fields['shortCodeLength']) : undefined,
     domain: domain === defaultDomain ? undefined : domain,

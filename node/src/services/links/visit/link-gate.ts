@@ -15,7 +15,6 @@ import type { Scrypt } from '../../../ports/scrypt.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { clientNetwork } from '../../visitors/client-network.ts';
 import type { ClientAddress } from '../../visitors/client-network.ts';
-import { mayBeAutomatic } from '../../visitors/user-agent.ts';
 import type { VisitorClassifier } from '../../visitors/visitors.ts';
 import { isPassword } from '../fields/passwords.ts';
 import { SubmittedForms, takeVisit, usedVisits } from './visit-limits.ts';
@@ -135,7 +134,7 @@ export class LinkGate {
     }
     if (form === undefined && confirmVisit === true) return this.#withId({ kind: 'confirm' }, link);
     if (maxVisits === undefined) return redirectOf(link, request, visitors, this.#draw);
-    if (form === undefined && mayBeAutomatic(visitors.classify(head, peerAddress)))
+    if (form === undefined && visitors.classify(head, peerAddress).kind !== 'person')
       return this.#withId({ kind: 'confirm' }, link);
     const { dedup, isRepeat } = submission ?? (await this.#forms.submit(limited, formId, { deadlineMs }));
     const result = await takeVisit(this.#dependencies, limited, { deadlineMs }, dedup);

@@ -39,6 +39,8 @@ export interface CreateContext extends AliasDependencies {
 export interface CheckedLink extends Omit<NewLink, LinkAttributeName | 'password'> {
   /** Undefined for a plain link. */
   readonly attributes: LinkAttributes | undefined;
+  /** Set if the link has a visit limit, and the request does not say whether visitors must confirm. */
+  readonly confirmsByDefault: boolean;
   readonly isChecked: true;
 }
 
@@ -67,6 +69,7 @@ export function checkNewLink({ policy, clock, shards }: CreateContext, link: New
   return {
     isChecked: true,
     attributes: attributes && attributesOf(attributes),
+    confirmsByDefault: Boolean(link.maxVisits) && typeof link.confirmVisit !== 'boolean',
     url,
     code,
     domain: code !== undefined || domain === defaultDomain ? undefined : domain,
@@ -107,7 +110,7 @@ export function createLinkCommand(
     url,
     creatorId: creatorId ?? anonymousCreatorId,
     expiresAtMs,
-    attributes,
+    attributes: link.confirmsByDefault ? { ...attributes, confirmVisit: true } : attributes,
     reuseDeadCodes: currentMap(shards).policy.reuseDeadCodes,
   };
 }
