@@ -4,7 +4,9 @@ import { render } from 'preact';
 import { advertiseOpenSearch } from './link/go-link-domains.ts';
 import { App } from './shell/app.tsx';
 import { restoreTheme } from './shell/theme.ts';
+import { makeTextTranslatable } from './ui/translatable-text.ts';
 
+makeTextTranslatable();
 restoreTheme();
 advertiseOpenSearch();
 render(<App />, document.querySelector('#app') ?? document.body);

@@ -83,5 +83,11 @@ test('on a phone, a large logo is scaled down, and a language is chosen by its t
   await press(page, 'Save');
   await expect
     .poll(async () => site.api.getDomainSite({ domain: 'shop.example' }))
-    .toEqual({ logo: expect.stringMatching(/^data:image\/webp.{100,8000}$/), texts: 'pt-BR.askSender: Peça outro.' });
+    .toEqual({ logo: expect.stringMatching(/^data:image\/webp.{100,65000}$/), texts: 'pt-BR.askSender: Peça outro.' });
+  // A printed QR code needs this many pixels.
+  const { logo: scaled } = await site.api.getDomainSite({ domain: 'shop.example' });
+  const bytes = JSON.stringify([...Buffer.from(String(scaled).split(',')[1] ?? '', 'base64')]);
+  expect(
+    await page.evaluate(`createImageBitmap(new Blob([Uint8Array.from(${bytes})])).then(({ width }) => width)`),
+  ).toBe(512);
 });

@@ -106,3 +106,22 @@ test('the console asks before a domain takes a retired host', async () => {
   await press(page, 'Done');
   await expectText(page, 'which this change released');
 });
+
+test('a host with an umlaut is shown as people write it, also on a phone after a rename', async () => {
+  await site.api.putDomain({ domain: 'bäckerei.example', body: {} });
+  const page = await site.open('/domains', { viewport: { width: 375, height: 800 } });
+  await choose(page, 'Actions for bäckerei.example', 'Rename');
+  await field(page, 'New host').fill('brötchen.example');
+  await expectText(page, 'if it points here');
+  await press(page, 'Rename domain');
+  const state = page.getByText('Serves the links of brötchen.example');
+  expect((await state.boundingBox())?.width).toBeGreaterThan(150);
+  await page.screenshot({ path: '.reports/console/former-hosts-phone.png', fullPage: true });
+
+  await page.setViewportSize({ width: 1280, height: 600 });
+  await choose(page, 'Actions for brötchen.example', 'Brand');
+  await page.locator('.page-preview').waitFor();
+  const save = await page.getByRole('button', { name: 'Save' }).boundingBox();
+  expect(save && save.y + save.height).toBeLessThan(580);
+  await page.screenshot({ path: '.reports/console/brand-low-window.png' });
+});

@@ -134,3 +134,14 @@ test('tabs and menus work by keyboard', async () => {
   await expectText(page, 'Disabled /keys');
   expect(await page.locator(':focus').getAttribute('aria-label')).toBe('More actions');
 });
+
+test('Open does not use a redirect that the browser may have cached before a change', async () => {
+  await create('moving');
+  await site.api.updateLink({ code: 'moving', body: { url: `${url}new` } });
+  const page = await site.open('/links/moving');
+  const href = async () => page.getByRole('link', { name: 'Open', exact: true }).getAttribute('href');
+  expect(await href()).toBe(`${url}new`);
+  await page.clock.setFixedTime(Date.now() + 31_000);
+  await page.reload();
+  expect(await href()).toBe('https://go.example.com/moving');
+});

@@ -60,3 +60,19 @@ test('a viewer who shares a page learns why there is no form', async () => {
   await share(page, { url });
   await expectText(page, 'Your role cannot create links');
 });
+
+test('pasted words do not become part of a destination unless the user says so', async () => {
+  const page = await site.open();
+  await signIn(page, adminToken);
+  const destinations = async () => (await site.api.searchLinks({ q: 'news.example' })).links.map(({ url }) => url);
+  await field(page, 'Long URL').fill('https://news.example/e via @someone');
+  await press(page, 'Shorten');
+  await expectText(page, 'Remove “via @someone”');
+  await press(page, 'No, leave it out');
+  await press(page, 'Shorten');
+  await expect.poll(destinations).toContain('https://news.example/e');
+  await field(page, 'Long URL').fill('https://news.example/annual report.pdf');
+  await press(page, 'Yes, keep it');
+  await press(page, 'Shorten');
+  await expect.poll(destinations).toContain('https://news.example/annual%20report.pdf');
+});

@@ -247,11 +247,11 @@ describe('user-edited files', () => {
     ];
     expect(await read(lines.join('\n'))).toEqual([
       { code: 'a', url, notes: 'two\nlines' },
-      matching('4 invalid: a quoted cell'),
+      matching('3 invalid: a quoted cell'),
       { code: 'c', url },
-      matching('6 invalid: the row is longer'),
-      matching('7 invalid: the row has 4 cells'),
-      matching('8 invalid: the row has no destination'),
+      matching('5 invalid: the row is longer'),
+      matching('6 invalid: the row has 4 cells'),
+      matching('7 invalid: the row has no destination'),
       { code: 'g', url },
     ]);
   });

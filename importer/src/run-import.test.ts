@@ -120,3 +120,18 @@ test('only a code under the public path loses that prefix', () => {
   const choice = new DomainChoice({ ...domains, defaultPath: '/s' });
   expect(['s/a', 'sale'].map((path) => choice.codeOf(path, undefined))).toEqual(['a', 'sale']);
 });
+
+test('a code that an earlier row has taken is not reported as a difference from an existing link', async () => {
+  const api = fakeApi();
+  api.importLinks.mockResolvedValue({
+    results: [
+      { status: 'created', code: 'a' },
+      { status: 'conflict', code: 'a', message: 'the existing link differs', differences: ['url'] },
+    ],
+  });
+  const onBatch = vi.fn<ImportOptions['onBatch']>();
+  await run([row, { ...rowOf({ code: 'a', url: `${url}b` }), line: 9 }], { onBatch }, api);
+  const [reports, summary] = onBatch.mock.calls[0] ?? [];
+  expect(reports).toMatchObject([{ line: 9, message: 'an earlier row has the same code (line 1)' }]);
+  expect(summary?.differing).toBeUndefined();
+});

@@ -109,8 +109,8 @@ interface PlannedLink extends Target {
 
 const hostsMax = 100;
 const namedCodesMax = 10;
-/** A dry run stores nothing, so it remembers this many codes to find duplicates in the file. */
-const dryRunCodesMax = 200_000;
+/** The number of codes that are remembered to find duplicates in the file. */
+const rememberedMax = 200_000;
 
 /** @throws ImportError, or the error of a request */
 export async function runImport(
@@ -131,6 +131,7 @@ export async function runImport(
     isStopped: false,
   };
   const planned = new Map<string, PlannedLink>();
+  const firstLines = new Map<string, number>();
   const aliases = new Aliases(domains, options.keepAliases);
   const sources = new RowSources({ ...options.readOptions, onConflict, reuse });
   const settings = settingsOf(options);
@@ -148,6 +149,7 @@ export async function runImport(
       const isAlias = result.reason === 'ownHost' && result.field === 'url';
       if (mayHold && isAlias && aliases.hold(row, true)) continue;
       if (dryRun && row.link !== undefined) result = asIfWritten(planned, row.link, result, options);
+      result = withEarlierRow(firstLines, row, result);
       if (row.link !== undefined) aliases.record(row.link, result);
       if (row.link !== undefined && result.code !== undefined && isImported(result.status))
         onLink?.(result.code, row.link);
@@ -323,7 +325,7 @@ function asIfWritten(
   if (!['created', 'updated', 'restored'].includes(result.status) || result.code === undefined) return result;
   const behavior = behaviorOf(link);
   const earlier = planned.get(result.code);
-  if (earlier === undefined && planned.size < dryRunCodesMax) planned.set(result.code, { ...targetOf(link), behavior });
+  if (earlier === undefined && planned.size < rememberedMax) planned.set(result.code, { ...targetOf(link), behavior });
   if (earlier === undefined) return result;
   if (earlier.behavior === behavior) return { ...result, status: 'exists' };
   return {
@@ -331,6 +333,17 @@ function asIfWritten(
     status: onConflict === 'rename' && earlier.url !== link.url ? 'renamed' : 'conflict',
     message: 'an earlier row has the same code',
   };
+}
+
+/** The cluster cannot know that the link in a row's way comes from the same file. */
+function withEarlierRow(firstLines: Map<string, number>, { line }: LinkRow, result: ImportResult): ImportResult {
+  const { status, code } = result;
+  if (code === undefined) return result;
+  const first = firstLines.get(code);
+  if (first === undefined && isImported(status) && firstLines.size < rememberedMax) firstLines.set(code, line);
+  return first === undefined || status !== 'conflict'
+    ? result
+    : { status, code, message: `an earlier row has the same code (line ${first})` };
 }
 
 function isImported(status: RowStatus): boolean {

@@ -340,6 +340,7 @@ function newConsoleSite({ links, redirect }: Config, { domains }: Services): Con
   return new ConsoleSite(loadConsoleBundle, () => ({
     shortUrlBase: urls.base,
     historyDays: links.historyDays,
+    redirectMaxAgeSeconds: redirect.maxAgeSeconds,
     fetchesTitles: links.fetchTitles,
     hasCountryDatabase: hasCountryDatabase(),
     goLinkDomains: [...goLinkDomainSet(redirect.goLinkDomains)],

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds short URLs from the list of domains, or until that is loaded, from the base that the node writes into the page.
+import { toUnicode } from 'punycode';
 import type { Api } from '@shortlink/client';
 import { codeOfShortUrl, defaultDomain, hostNameOf, splitCode } from '@shortlink/client/codes.ts';
 import { domainList } from '../state/domains.ts';
@@ -29,8 +30,13 @@ export function shortUrl(code: string): string {
 }
 
 /** Returns what precedes the codes in a domain's short URLs, without the scheme. */
-export function shownHost(domain: string = defaultDomain): string {
+export function asciiHost(domain: string = defaultDomain): string {
   return withoutScheme(baseOf(domain));
+}
+
+/** Returns the same as people write it. */
+export function shownHost(domain: string = defaultDomain): string {
+  return toUnicode(asciiHost(domain));
 }
 
 export function isLoopback(): boolean {

@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../state/api.ts';
 import { Store, useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
+import { formatNumber } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { EntryList } from './entry-list.tsx';
@@ -38,7 +39,7 @@ export function AttentionCard(): VNode | null {
         <small class="grow wide-only">{entries.length === 0 ? 'None of your links' : 'Last 30 days'}</small>
         {(hasOthers || otherOwners > 0) && (
           <button type="button" class="button quiet other-entries" onClick={toggleOthers}>
-            {hasOthers ? 'Show only mine' : `Show ${otherOwners.toLocaleString('en')} from other owners`}
+            {hasOthers ? 'Show only mine' : `Show ${formatNumber(otherOwners)} from other owners`}
           </button>
         )}
         <button

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
-import { formatDate, plural } from '../text/format.ts';
+import { formatDate, formatNumber, plural } from '../text/format.ts';
 import { Table } from '../ui/layout.tsx';
 import { reasonTexts } from './reason-texts.ts';
 
@@ -22,7 +22,7 @@ export function LinkActivity({ code }: { readonly code: string }): VNode | null 
             columns={{
               'Day (UTC)': ({ date }) => formatDate(`${date}T12:00`),
               Reason: ({ reason }) => reasonTexts[reason],
-              Visits: ({ visitors }) => visitors.toLocaleString('en'),
+              Visits: ({ visitors }) => formatNumber(visitors),
             }}
           />
         </details>

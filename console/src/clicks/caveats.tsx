@@ -3,8 +3,8 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { setParam } from '../state/route.ts';
-import { plural } from '../text/format.ts';
-import { isTranslated, locale, t } from '../text/language.ts';
+import { formatNumber, plural } from '../text/format.ts';
+import { isTranslated, t, textLanguage } from '../text/language.ts';
 import type { Text } from '../text/language.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/states.tsx';
@@ -46,12 +46,12 @@ export function excludedFrom({
       }),
   ].filter((text) => text !== false);
   if (!deleted?.total) return deleted?.complete === false ? [...visits, 'deleted links'] : visits;
-  const clicks = `${plural(deleted.clicks ?? 0, 'click')} in this period, ${deleted.total.toLocaleString('en')} in all`;
+  const clicks = `${plural(deleted.clicks ?? 0, 'click')} in this period, ${formatNumber(deleted.total)} in all`;
   return [...visits, `${countOf(deleted, 'deleted link')} (${clicks})`];
 }
 
 export function Footnotes(props: { readonly excluded: readonly string[]; readonly caveats: readonly Caveat[] }): VNode {
-  const list = new Intl.ListFormat(isTranslated() ? locale() : 'en-GB').format(props.excluded);
+  const list = new Intl.ListFormat(isTranslated() ? textLanguage() : 'en-GB').format(props.excluded);
   const notes = props.caveats.flatMap((one) => footnotes[one] ?? []);
   return (
     <small class="grow">

@@ -2,6 +2,7 @@
 import type { VNode } from 'preact';
 import { route, setParam } from '../state/route.ts';
 import { plural } from '../text/format.ts';
+import { locale } from '../text/language.ts';
 import { Button } from '../ui/button.tsx';
 import { Table } from '../ui/layout.tsx';
 import { commonSpan, launchIndex } from './chart-points.ts';
@@ -31,7 +32,10 @@ function count({ stats }: Row, clicks: number): string {
 function launchText({ stats: { series, period } }: Row): string {
   const launch = series[launchIndex(series)];
   if (launch === undefined) return '–';
-  return new Date(launch.start).toLocaleDateString('en', { dateStyle: 'medium', timeZone: period.timeZone ?? 'UTC' });
+  return new Date(launch.start).toLocaleDateString(locale(), {
+    dateStyle: 'medium',
+    timeZone: period.timeZone ?? 'UTC',
+  });
 }
 
 /** Compares every subject over the time that the latest one has had. */

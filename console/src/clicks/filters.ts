@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The filters of the statistics. Each is a parameter of the route, so a view can be bookmarked, and Back undoes a step.
 import { capitalize } from '../text/format.ts';
-import { locale, t } from '../text/language.ts';
+import { t, textLanguage } from '../text/language.ts';
 import type { Text } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
 import { primaryHostOf } from '../text/primary-hosts.ts';
@@ -41,7 +41,7 @@ export function sourceLabel(name: string): string {
 
 function countryLabel(code: string): string {
   if (!/^[a-z]{2}$/i.test(code)) return spelled(code);
-  return new Intl.DisplayNames(locale(), { type: 'region' }).of(code.toUpperCase()) ?? code;
+  return new Intl.DisplayNames(textLanguage(), { type: 'region' }).of(code.toUpperCase()) ?? code;
 }
 
 function ruleLabel(name: string): string {

@@ -10,7 +10,7 @@ import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
 import { OtherOwnersHint } from '../teams/switch-offers.tsx';
-import { primaryHostOf } from '../text/primary-hosts.ts';
+import { readableHostOf } from '../text/primary-hosts.ts';
 import { PageHeader } from '../ui/layout.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
 import { Notice } from '../ui/states.tsx';
@@ -151,7 +151,7 @@ function Selectors({ chosen, tags }: { readonly chosen: Chosen; readonly tags: r
       {select('tag', 'tag', tags, String)}
       {select('creator', 'owner', creators.length > 1 ? owners : [], nameOf)}
       {select('domain', 'domain', domains.length > 1 ? domains : [], (name) =>
-        name === defaultDomain ? 'Default domain' : primaryHostOf(name),
+        name === defaultDomain ? 'Default domain' : readableHostOf(name),
       )}
     </>
   );

@@ -8,7 +8,7 @@ import { api, apiFor } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { t } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
-import { primaryHostOf } from '../text/primary-hosts.ts';
+import { readableHostOf } from '../text/primary-hosts.ts';
 
 export type Subject = Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign' | 'creatorId', string | undefined>>>;
 
@@ -25,7 +25,7 @@ export function subjectName({ code, tag, utmCampaign }: Subject): string {
 }
 
 export function domainLabel(name: string): string {
-  return name === defaultDomain ? 'Default domain' : primaryHostOf(name);
+  return name === defaultDomain ? 'Default domain' : readableHostOf(name);
 }
 
 /** Readers do not learn the owner of a report, so only its title can name a team. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { formatBytes, plural } from '../text/format.ts';
+import { formatBytes, formatNumber, plural } from '../text/format.ts';
 import { nodeName } from './pending-work.ts';
 
 const radius = { label: 158, arc: 140, dot: 122, bend: 76 };
@@ -71,7 +71,7 @@ export function HashRing({ cluster, chunks }: RingProps): VNode {
         ))}
         <circle class="hub" r="44" />
         <text class="total" y="-7">
-          {cluster.ring === null ? '–' : total.toLocaleString('en')}
+          {cluster.ring === null ? '–' : formatNumber(total)}
         </text>
         <text y="17">{total === 1 ? 'chunk' : 'chunks'}</text>
       </svg>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { capitalize, plural } from '../text/format.ts';
+import { capitalize, formatNumber, plural } from '../text/format.ts';
 
 const uploadSteps: Readonly<Record<string, string>> = {
   votes: 'matching digests from a quorum of replicas',
@@ -24,7 +24,7 @@ export function regionName(name: string): string {
 }
 
 export function lagText(ms: number): string {
-  return ms < 1000 ? `${ms} ms` : `${(ms / 1000).toLocaleString('en', { maximumFractionDigits: 1 })} s`;
+  return ms < 1000 ? `${ms} ms` : `${formatNumber(ms / 1000)} s`;
 }
 
 /** Lists what the cluster is waiting for, most urgent first. The list is empty if the cluster is healthy and idle. */

@@ -2,6 +2,7 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { capitalize, formatBytes, plural } from '../text/format.ts';
+import { locale } from '../text/language.ts';
 import { Table } from '../ui/layout.tsx';
 
 /** Shows the range, size and load of each shard, and the progress of a running split or merge. */
@@ -24,7 +25,7 @@ export function ShardLoad({ listing: { shards, resharding } }: { readonly listin
           Shard: ({ id }) => <strong>{id}</strong>,
           Range: ({ range }) => <code>{range}</code>,
           Size: ({ usage }) => (usage ? formatBytes(usage.hotBytes + usage.chunkBytes) : '–'),
-          'Writes per second': ({ usage }) => usage?.writesPerSecond.toLocaleString('en') ?? '–',
+          'Writes per second': ({ usage }) => usage?.writesPerSecond.toLocaleString(locale()) ?? '–',
           'Hot keys': ({ usage }) =>
             usage?.hotKeys.map(({ key, percent }) => `${key} (${percent} %)`).join(', ') || '–',
         }}

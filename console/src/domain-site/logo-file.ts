@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Converts an image file to a small data URL. Every page embeds the logo, and all domains share one size limit.
-import { imageOf } from '../qr/qr-image.ts';
+// Converts an image file to a data URL that fits the stored limit. Pages and printed QR codes both use it.
+import { imageOf, logoPixels } from '../qr/qr-image.ts';
 
-/** Twice the size in which pages show a logo. */
-const maxPixels = { width: 416, height: 80 };
 const smallFileBytes = 8192;
-const scaledMaxLength = 32_768;
+const scaledMaxLength = 65_536;
 const fileMaxBytes = 20 * 2 ** 20;
 
 export async function logoUrlOf(file: File): Promise<string> {
@@ -17,7 +15,12 @@ export async function logoUrlOf(file: File): Promise<string> {
     return `data:${file.type};base64,${btoa(String.fromCodePoint(...new Uint8Array(await file.arrayBuffer())))}`;
   // An SVG image may have no size of its own.
   const ratio = image.naturalWidth / image.naturalHeight || 1;
-  for (let height = Math.min(maxPixels.height, maxPixels.width / ratio); ; height *= 0.8) {
+  const largest = Math.min(
+    logoPixels,
+    logoPixels / ratio,
+    file.type === 'image/svg+xml' ? Infinity : image.naturalHeight,
+  );
+  for (let height = largest; ; height *= 0.9) {
     const canvas = Object.assign(document.createElement('canvas'), {
       width: Math.ceil(height * ratio),
       height: Math.ceil(height),

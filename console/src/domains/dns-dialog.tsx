@@ -2,7 +2,7 @@
 import type { Api } from '@shortlink/client';
 import { hostsOf } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
-import { isLoopback, shownHost } from '../addresses/short-url.ts';
+import { asciiHost, isLoopback, shownHost } from '../addresses/short-url.ts';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Table } from '../ui/layout.tsx';
@@ -19,7 +19,7 @@ export function DnsDialog({ domain, onClose }: { readonly domain: Api.Domain; re
 }
 
 export function DnsRecords({ hosts }: { readonly hosts: readonly string[] }): VNode {
-  const { type, value } = dnsRecordFor(shownHost());
+  const { type, value } = dnsRecordFor(asciiHost());
   return (
     <>
       <div class="dns-records">

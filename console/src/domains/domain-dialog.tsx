@@ -74,7 +74,7 @@ export function DomainDialog({ domain, suggestedName = '', onSaved, onClose }: D
       {!domain && <HostField value={name} onChange={setName} />}
       <Field
         label="Additional hosts"
-        hint={hostsHint(hostNameOf(domain?.primaryHost ?? name), hosts)}
+        hint={`They serve the same links.${wwwAdvice(hostNameOf(domain?.primaryHost ?? name), hosts)}`}
         value={aliases}
         onChange={setAliases}
       />
@@ -106,10 +106,11 @@ export function showDomainWarnings({ warnings }: Api.Domain): void {
     setJob(Symbol('domain'), { text: `Saved, but ${withFieldLabels(warnings.join('; '))}.`, actions: [] });
 }
 
-function hostsHint(host: string, listed: readonly string[]): string {
+/** Returns a sentence with a leading space, or nothing. */
+export function wwwAdvice(host: string, listed: readonly string[]): string {
   const www = `www.${host}`;
   const lacksWww = host.includes('.') && !host.startsWith('www.') && !listed.map(hostNameOf).includes(www);
-  return `They serve the same links.${lacksWww ? ` Add ${www} if it points here, or it will open another domain’s links.` : ''}`;
+  return lacksWww ? ` Add ${www} if it points here, or it will open another domain’s links.` : '';
 }
 
 function HostField(props: { readonly value: string; readonly onChange: (text: string) => void }): VNode {

@@ -2,7 +2,7 @@
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
-import { primaryHostOf } from '../text/primary-hosts.ts';
+import { readableHostOf } from '../text/primary-hosts.ts';
 import { Select } from '../ui/select.tsx';
 
 interface DomainSelectProps {
@@ -14,6 +14,6 @@ interface DomainSelectProps {
 
 /** Renders nothing while there is only the default domain. */
 export function DomainSelect({ domains, ...props }: DomainSelectProps): VNode | null {
-  const options = domains.map(({ name }) => [name, name === defaultDomain ? 'Default' : primaryHostOf(name)] as const);
+  const options = domains.map(({ name }) => [name, name === defaultDomain ? 'Default' : readableHostOf(name)] as const);
   return domains.length > 1 ? <Select options={options} {...props} /> : null;
 }

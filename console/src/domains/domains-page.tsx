@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the domains, and adds, changes, renames and removes them.
+import { toUnicode } from 'punycode';
 import type { Api } from '@shortlink/client';
 import { defaultDomain, hostsOf } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { AddressWarning } from '../addresses/address-warning.tsx';
-import { shownHost } from '../addresses/short-url.ts';
+import { asciiHost, shownHost } from '../addresses/short-url.ts';
 import { UnknownCodesLink, UnknownCodesPage, useUnknownCodes } from '../attention/unknown-codes-page.tsx';
 import { KubernetesBadge } from '../link/managed.tsx';
 import { api } from '../state/api.ts';
@@ -103,7 +104,7 @@ function Actions({ domain, setDialog }: ActionsProps): VNode {
         Edit
       </Button>
       <Menu
-        label={`Actions for ${primaryHost}`}
+        label={`Actions for ${toUnicode(primaryHost)}`}
         items={[
           { label: 'Brand', icon: 'theme', onSelect: async () => showSite('pages') },
           { label: 'App links', icon: 'device', onSelect: async () => showSite('apps') },
@@ -133,7 +134,8 @@ function destination(url: string | undefined): VNode {
 function DomainName(domain: Api.Domain): VNode {
   const { name, creators = [], managed } = domain;
   const others = hostsOf(domain)
-    .filter((host) => host !== shownHost(name))
+    .filter((host) => host !== asciiHost(name))
+    .map(toUnicode)
     .join(', ');
   const isDefault = name === defaultDomain;
   return (

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the hosts that are reserved for short URLs that people may still use, and releases them.
+import { toUnicode } from 'punycode';
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -28,12 +29,12 @@ export function FormerHosts({ domains, retiredHosts = [] }: Api.DomainList): VNo
   ];
   if (rows.length === 0) return null;
   return (
-    <div class="card">
+    <div class="card former-hosts">
       <Table
         rows={rows}
         columns={{
-          'Former host': ({ id }) => <strong>{id}</strong>,
-          State: ({ state }) => <span class="muted">{state}</span>,
+          'Former host': ({ id }) => <strong>{toUnicode(id)}</strong>,
+          State: ({ state }) => <span class="muted breakable">{state}</span>,
           Actions: (row) => (
             <div class="actions">
               <Button label={`Release ${row.id}`} onClick={() => setChosen(row)}>

@@ -3,12 +3,12 @@ import type { Api } from '@shortlink/client';
 import { hostNameOf, hostsOf } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { shownHost } from '../addresses/short-url.ts';
+import { asciiHost, shownHost } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
 import { DnsRecords } from './dns-dialog.tsx';
-import { ManagedDomainNotice, showDomainWarnings } from './domain-dialog.tsx';
+import { ManagedDomainNotice, showDomainWarnings, wwwAdvice } from './domain-dialog.tsx';
 import { useHostRelease } from './host-release.tsx';
 
 export function RenameDialog({
@@ -21,7 +21,7 @@ export function RenameDialog({
   const [text, setText] = useState('');
   const current = shownHost(domain.name);
   const host = hostNameOf(text);
-  const isNew = host.includes('.') && ![current, ...hostsOf(domain)].includes(host);
+  const isNew = host.includes('.') && ![asciiHost(domain.name), ...hostsOf(domain)].includes(host);
   const release = useHostRelease(domain.name, [text]);
   const run = async (): Promise<void> =>
     showDomainWarnings(await api.renameDomain({ domain: domain.name, body: { primaryHost: text } }));
@@ -43,7 +43,7 @@ export function RenameDialog({
       {release.question}
       {isNew && (
         <>
-          <p class="muted">Create this record at your DNS provider first.</p>
+          <p class="muted">Create this record at your DNS provider first.{wwwAdvice(host, hostsOf(domain))}</p>
           <DnsRecords hosts={[host]} />
         </>
       )}

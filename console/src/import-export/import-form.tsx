@@ -114,7 +114,7 @@ function TotalsOffer({ session: { run, opened, settings } }: Props): VNode | nul
 }
 
 function Outcome({ session }: Props): VNode {
-  const { run, rows = 0 } = session;
+  const { run, rows = 0, present = 0 } = session;
   const { state, isDryRun, counts, progress } = run;
   const links = plural(written(counts), 'link');
   if (state === 'running')
@@ -128,7 +128,9 @@ function Outcome({ session }: Props): VNode {
       </>
     );
   if (isDryRun && state === 'failed') return <strong>The file could not be checked</strong>;
-  const problems = rejected(counts) - updatable(session);
+  const problems = rejected(counts);
+  // A request whose response was lost is repeated, and then finds the links that it has created.
+  const added = isDryRun ? 0 : Math.max(0, counts.exists - present);
   const remaining = Math.max(0, rows - processed(counts));
   const details = [
     // A single row needs no total above its report.
@@ -138,7 +140,8 @@ function Outcome({ session }: Props): VNode {
     Math.max(rejected(counts), isDryRun ? 0 : written(counts) + counts.exists) > keptMax &&
       `A download has only the first ${plural(keptMax, 'row')}.`,
     ...changesOf(run),
-    counts.exists > 0 && `Already present: ${plural(counts.exists, 'link')}.`,
+    counts.exists > added && `Already present: ${plural(counts.exists - added, 'link')}.`,
+    added > 0 && `Created since the file was checked, as by an interrupted attempt: ${plural(added, 'link')}.`,
     counts.renamed > 0 && `With a new suffix: ${plural(counts.renamed, 'code')}.`,
     state === 'conflict' && 'The import stops at the first code that is in use.',
     (state === 'stopped' || state === 'failed') && `Remaining: ${plural(remaining, 'row')}.`,

@@ -7,6 +7,7 @@ import type { Field } from '@shortlink/importer/model/headings.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { formatTime } from '../text/format.ts';
+import { locale } from '../text/language.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { fieldLabels } from './column-labels.ts';
 import type { ImportSession } from './import-session.ts';
@@ -36,7 +37,7 @@ const cells: Readonly<Partial<Record<Field, Cell>>> = {
   validFrom: ({ validFrom }) => validFrom && <time>{formatTime(validFrom)}</time>,
   expiresAt: ({ expiresAt }) => expiresAt && <time>{formatTime(expiresAt)}</time>,
   createdAt: ({ createdAt }) => createdAt?.slice(0, 10),
-  clicks: ({ clicks }) => clicks?.toLocaleString('en'),
+  clicks: ({ clicks }) => clicks?.toLocaleString(locale()),
 };
 
 export function ImportPreview({ session }: { readonly session: ImportSession }): VNode | null {

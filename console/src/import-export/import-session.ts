@@ -11,7 +11,7 @@ import { fixedQueryWarning } from '@shortlink/importer/rows/link-rows.ts';
 import type { LinkRow } from '@shortlink/importer/rows/link-rows.ts';
 import { changeNotices, hostNotices, noCounts, runImport } from '@shortlink/importer/run-import.ts';
 import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/importer/run-import.ts';
-import { shownHost } from '../addresses/short-url.ts';
+import { asciiHost } from '../addresses/short-url.ts';
 import { setJob } from '../jobs/jobs.ts';
 import { api } from '../state/api.ts';
 import { detectSignOut } from '../state/session.ts';
@@ -66,6 +66,8 @@ export interface ImportSession extends ImportChoices {
   readonly preview?: readonly Api.ImportedLink[] | undefined;
   /** The rows that the dry run found. */
   readonly rows?: number | undefined;
+  /** The rows whose links existed at the dry run. */
+  readonly present?: number | undefined;
   readonly run: ImportRun;
 }
 
@@ -206,14 +208,15 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     owner,
     readOptions: settings,
     wording: rowWording,
-    defaultHost: shownHost(),
+    defaultHost: asciiHost(),
     onBatch,
     onLink,
     signal,
   });
   const isComplete = !summary.isStopped || (isStopRequested && processed(summary.counts) === rows);
   const state = isComplete ? 'done' : isStopRequested ? 'stopped' : 'conflict';
-  update({ state, notices: noticesOf(summary) }, dryRun ? { rows: processed(summary.counts) } : {});
+  const found = { rows: processed(summary.counts), present: summary.counts.exists };
+  update({ state, notices: noticesOf(summary) }, dryRun ? found : {});
 }
 
 /** Removes a warning that can apply to every row of a file, so that one notice can replace it. */

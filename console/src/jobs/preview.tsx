@@ -6,6 +6,7 @@ import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { detectSignOut } from '../state/session.ts';
 import { errorText } from '../text/error-text.ts';
+import { formatNumber } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { Button } from '../ui/button.tsx';
@@ -72,7 +73,7 @@ export function LinkExamples({
           <LinkExample link={link} />
         </li>
       ))}
-      {count > shown.length && <li class="muted">and {(count - shown.length).toLocaleString('en')} more</li>}
+      {count > shown.length && <li class="muted">and {formatNumber(count - shown.length)} more</li>}
     </ul>
   );
 }

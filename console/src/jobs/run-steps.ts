@@ -10,7 +10,7 @@ import { detectSignOut } from '../state/session.ts';
 import { team } from '../state/team.ts';
 import { refreshQueries } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
-import { plural } from '../text/format.ts';
+import { formatNumber, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { showToast } from '../ui/toasts.ts';
 import { setJob } from './jobs.ts';
@@ -72,7 +72,7 @@ export async function runSteps(
   const isJob = steps.length > toastMaxSteps;
   const stop = new AbortController();
   const { done, failures, unknown, warnings, reverts } = await runAll(steps, stop, (outcome) => {
-    const text = `${verb} ${outcome.done.length.toLocaleString('en')} of ${plural(steps.length, 'link')}`;
+    const text = `${verb} ${formatNumber(outcome.done.length)} of ${plural(steps.length, 'link')}`;
     const progress = (outcome.done.length + outcome.failures.length + outcome.unknown.length) / steps.length;
     if (isJob) setJob(id, { text, progress, actions: [['Stop', () => stop.abort()]] });
   });

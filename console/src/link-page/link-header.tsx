@@ -17,6 +17,7 @@ import { duplicateLink } from '../new-link/duplicate.ts';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { TransferDialog } from '../owners/transfer-dialog.tsx';
 import { QrDialog, QrThumbnail } from '../qr/qr-dialog.tsx';
+import { nodeSettings } from '../state/node-settings.ts';
 import { canEdit, session } from '../state/session.ts';
 import { Button } from '../ui/button.tsx';
 import { CopyButton } from '../ui/copy-button.tsx';
@@ -150,12 +151,18 @@ function actionsOf(
   ];
 }
 
+/** Whether the browser may still have the redirect to the previous destination. Other responses are never cached. */
+function mayBeCached({ updatedAt = '', url, rules, hasPassword, confirmVisit }: Api.Link): boolean {
+  const isRecent = Date.now() - Date.parse(updatedAt) < nodeSettings.redirectMaxAgeSeconds * 1000;
+  return isRecent && !isAliasUrl(url) && rules === undefined && hasPassword !== true && confirmVisit !== true;
+}
+
 /** A preview bypasses the short URL, which would use up a visit or show an error page. */
 function OpenButton({ link, isPreview }: { readonly link: Api.Link; readonly isPreview: boolean }): VNode {
   return (
     <a
       class="button"
-      href={isPreview ? link.url : shortUrl(link.code)}
+      href={isPreview || mayBeCached(link) ? link.url : shortUrl(link.code)}
       title={isPreview ? 'Opens the destination without using a visit' : undefined}
       target="_blank"
       rel="noreferrer"

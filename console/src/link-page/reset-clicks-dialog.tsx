@@ -3,7 +3,7 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
-import { plural } from '../text/format.ts';
+import { formatNumber, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { showToast } from '../ui/toasts.ts';
@@ -23,8 +23,8 @@ export function ResetClicksDialog({ link, onClose }: { readonly link: Api.Link; 
     >
       <p>
         This erases {stats ? <strong>{plural(stats.total, 'click')}</strong> : 'its clicks'}
-        {stats?.importedClicks && ` (${stats.importedClicks.toLocaleString('en')} imported)`}, here and in the reports
-        of its tags and campaigns. It cannot be undone. Later visits count again.
+        {stats?.importedClicks && ` (${formatNumber(stats.importedClicks)} imported)`}, here and in the reports of its
+        tags and campaigns. It cannot be undone. Later visits count again.
       </p>
       <p class="muted">
         The totals of its owner and of all links keep the clicks that were counted.

@@ -7,7 +7,7 @@ import type { Api } from '@shortlink/client';
 import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
 import { parameterOf, withParameter } from '@shortlink/client/url-parameters.ts';
 import { parseRules, rowsOf, rowsText } from './rule-rows.ts';
-import { completeUrl, splitUrls } from './typed-urls.ts';
+import { completeUrl, splitUrls, wordsAfter } from './typed-urls.ts';
 import { campaignOf, utmNames, utmPairsOf, withCampaign, withoutCampaign } from './utm.ts';
 import type { UtmName, UtmValues } from './utm.ts';
 import { isTagged, withVariantTag } from './variants.ts';
@@ -84,7 +84,9 @@ function withCampaignValue<Draft extends Destinations>(draft: Draft, name: strin
 
 /** Moves the parameters that all URLs of the field have in common into the campaign. */
 export function withTypedCampaign<Draft extends Destinations>(draft: Draft): Draft {
-  const [first = [], ...others] = splitUrls(draft.url).map(utmPairsOf);
+  const urls = splitUrls(draft.url);
+  if (urls.some(wordsAfter)) return draft;
+  const [first = [], ...others] = urls.map(utmPairsOf);
   const common = `?${first.filter((pair) => others.every((pairs) => pairs.includes(pair))).join('&')}`;
   let next = draft;
   for (const name of utmNames.map((one) => `utm_${one}`))

@@ -5,7 +5,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { api } from '../state/api.ts';
 import { nodeSettings } from '../state/node-settings.ts';
 import { refreshQueries } from '../state/use-query.ts';
-import { completeUrl, splitUrls } from './typed-urls.ts';
+import { completeUrl, splitUrls, withScheme, wordsAfter } from './typed-urls.ts';
 import { untagged } from './utm.ts';
 
 const debounceMs = 500;
@@ -19,7 +19,7 @@ export async function fetchTitle(url: string): Promise<string | undefined> {
 export function useFetchedTitle(text: string): string | undefined {
   const [fetched, setFetched] = useState<{ url: string; title: string | undefined }>();
   const [first = '', ...others] = splitUrls(text);
-  const url = others.length === 0 ? untagged(completeUrl(first)) : '';
+  const url = others.length === 0 && wordsAfter(first) === undefined ? untagged(withScheme(first)) : '';
   useEffect(() => {
     if (!nodeSettings.fetchesTitles || !/^https?:\/\/./i.test(url)) return undefined;
     let isCurrent = true;

@@ -7,7 +7,7 @@ import {
   withRemainder,
 } from '@shortlink/client/url-template.gen.ts';
 import type { Draft } from './draft.ts';
-import { completeUrl, splitUrls } from './typed-urls.ts';
+import { splitUrls, withScheme } from './typed-urls.ts';
 
 type Example = { readonly url: string } | { readonly problem: string };
 
@@ -15,7 +15,7 @@ const normalized = (url: string): string => (URL.canParse(url) ? new URL(url).hr
 
 /** Returns where a visitor arrives who types `path` after the short URL. */
 export function pathExample(draft: Pick<Draft, 'url' | 'urlTemplate'>, path: string): Example {
-  const [url = '', typed = ''] = [draft.url, draft.urlTemplate].map((text) => completeUrl(splitUrls(text)[0] ?? ''));
+  const [url = '', typed = ''] = [draft.url, draft.urlTemplate].map((text) => withScheme(splitUrls(text)[0] ?? ''));
   const template = withOwnPlaceholders(typed);
   const problem = templateProblem(template);
   if (problem !== undefined) return { problem: `The template ${problem}.` };

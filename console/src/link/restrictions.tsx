@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { plural } from '../text/format.ts';
+import { formatNumber, plural } from '../text/format.ts';
 import { Icon } from '../ui/icon.tsx';
 import { Time } from '../ui/time.tsx';
 import { hasExpired } from './link-actions.ts';
@@ -22,7 +22,7 @@ export function Restrictions({
       )}
       {maxVisits && (
         <span class="badge outlined">
-          {usedVisits.toLocaleString('en')} of {plural(maxVisits, 'visit')}
+          {formatNumber(usedVisits)} of {plural(maxVisits, 'visit')}
         </span>
       )}
       {expiresAt && !hasExpired({ expiresAt }) && (

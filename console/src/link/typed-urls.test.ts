@@ -24,7 +24,18 @@ test.each([
     ['https://a.example/w_9,https://b.example/?to=https://c.example,'],
   ],
   [' \n', []],
+  ['Source: Example (https://a.example/c)', ['https://a.example/c']],
+  ['3.56 复制打开【作品】 https://v.example/iR5a/ 09/12 a@b.Ac :2pm', ['https://v.example/iR5a/']],
+  ['看看https://a.example/x，好', ['https://a.example/x']],
+  ['Source:https://a.example/x', ['https://a.example/x']],
+  ['The title of the page\nhttps://a.example/x\nEnjoy!', ['https://a.example/x']],
+  ['https://a.example/x and then https://b.example/y.', ['https://a.example/x', 'https://b.example/y']],
+  ['https://a.example/x\nhtp://b.example/y', ['https://a.example/x', 'htp://b.example/y']],
 ])('splits the pasted text %j into URLs', (text, urls) => expect(splitUrls(text)).toEqual(urls));
+
+test('does not guess whether the words after a URL belong to it', () => {
+  expect(() => completeUrl('https://news.example/e via @someone')).toThrow('remove “via @someone”, or write each');
+});
 
 test('rejects multiple URLs in a field that expects a single URL', () => {
   expect(() => completeUrl('https://a.example/ https://b.example/')).toThrow('enter one URL, not 2');

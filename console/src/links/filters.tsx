@@ -12,7 +12,7 @@ import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
 import { useQuery } from '../state/use-query.ts';
-import { primaryHostOf } from '../text/primary-hosts.ts';
+import { readableHostOf } from '../text/primary-hosts.ts';
 import { FilterPicker } from '../ui/filter-picker.tsx';
 import type { Choice } from '../ui/filter-picker.tsx';
 import { Icon } from '../ui/icon.tsx';
@@ -86,7 +86,7 @@ export function Filters({ user, domains }: FiltersProps): VNode {
           name="domain"
           options={[
             ['', 'Any domain'],
-            ...names.map((name) => [name, name === defaultDomain ? 'Default' : primaryHostOf(name)] as const),
+            ...names.map((name) => [name, name === defaultDomain ? 'Default' : readableHostOf(name)] as const),
           ]}
         />
       )}

@@ -5,6 +5,7 @@ import { listedStatuses } from '@shortlink/client/link-status.gen.ts';
 import type { ExportFilter } from '@shortlink/importer/export-links.ts';
 import { hasPublicBase, pastedCode } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';
+import { formatNumber } from '../text/format.ts';
 
 export type Search = NonNullable<Parameters<typeof api.searchLinks>[0]>;
 
@@ -50,7 +51,7 @@ export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>
     if (!page.complete)
       throw new Error('the search index is incomplete, so not all matches are known; try again later');
     if (links.push(...page.links) > totalMax)
-      throw new Error(`more than ${totalMax.toLocaleString('en')} links match; narrow the filter`);
+      throw new Error(`more than ${formatNumber(totalMax)} links match; narrow the filter`);
     cursor = page.nextCursor;
   } while (cursor !== undefined);
   return links;

@@ -10,7 +10,7 @@ import { runSteps } from '../jobs/run-steps.ts';
 import type { Step } from '../jobs/run-steps.ts';
 import { appliedUpdate } from '../jobs/unknown-outcomes.ts';
 import { api } from '../state/api.ts';
-import { plural } from '../text/format.ts';
+import { formatNumber, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { Checkbox } from '../ui/checkbox.tsx';
@@ -103,9 +103,7 @@ function EditExamples({ edits }: Pick<Plan, 'edits'>): VNode {
           ))}
         </li>
       ))}
-      {edits.length > examplesMax && (
-        <li class="muted">and {(edits.length - examplesMax).toLocaleString('en')} more</li>
-      )}
+      {edits.length > examplesMax && <li class="muted">and {formatNumber(edits.length - examplesMax)} more</li>}
     </ul>
   );
 }

@@ -4,7 +4,7 @@ import type { Api } from '@shortlink/client';
 import { examplesMax } from '@shortlink/client/link-examples.ts';
 import { planReplacement, replacementOf, similarHosts, withoutWww } from '@shortlink/client/replace-destinations.ts';
 import type { DestinationEdit } from '@shortlink/client/replace-destinations.ts';
-import { plural } from '../text/format.ts';
+import { formatNumber, plural } from '../text/format.ts';
 
 export interface Plan {
   readonly edits: readonly DestinationEdit[];
@@ -23,7 +23,7 @@ export function planOf(links: readonly Api.Link[], from: string, to: string, inc
     const edits = planReplacement(links, { ...replacement, otherHost });
     const unchanged = similar.filter((host) => host !== otherHost).slice(0, examplesMax);
     const others = unchanged.length === 0 ? '' : ` Links to ${unchanged.join(', ')} are not changed.`;
-    const count = `${edits.length.toLocaleString('en')} of ${plural(links.length, 'link')}`;
+    const count = `${formatNumber(edits.length)} of ${plural(links.length, 'link')}`;
     return { edits, wwwVariant, summary: `This changes ${count}, including rules, templates and fallbacks.${others}` };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;

@@ -3,6 +3,7 @@
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { formatNumber } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { totalMax } from './find-links.ts';
@@ -78,12 +79,10 @@ export function ListHeader({ selection, range, total = 0, loadAll, children }: H
         indeterminate={!isAll && links.length > 0}
         onChange={() => (isAll ? clear() : set(page, true))}
       />
-      <span role="status">
-        {links.length > 0 ? <strong>{links.length.toLocaleString('en')} selected</strong> : range}
-      </span>
+      <span role="status">{links.length > 0 ? <strong>{formatNumber(links.length)} selected</strong> : range}</span>
       {isAll && links.length < total && total < totalMax && (
         <Button variant="quiet" onClick={async () => set(await loadAll(), true)}>
-          Select all {total.toLocaleString('en')}
+          Select all {formatNumber(total)}
         </Button>
       )}
       <div class={links.length > 0 ? 'actions bulk' : 'actions'}>{children}</div>

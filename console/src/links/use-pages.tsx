@@ -6,6 +6,7 @@ import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
 import type { Query } from '../state/use-query.ts';
+import { formatNumber } from '../text/format.ts';
 import { Pager } from '../ui/pager.tsx';
 import { pageMax, totalMax } from './find-links.ts';
 
@@ -87,7 +88,6 @@ async function skip<T extends Page>(
 }
 
 function rangeOf({ links: { length }, total, nextCursor, offset }: Page & Start): string {
-  const count = (n: number): string => n.toLocaleString('en');
   // Links may have been added to or removed from earlier pages since they were shown.
   const last =
     total === undefined || total === totalMax
@@ -95,6 +95,6 @@ function rangeOf({ links: { length }, total, nextCursor, offset }: Page & Start)
       : nextCursor === undefined
         ? total
         : Math.min(total, offset + length);
-  const shown = `${count(Math.max(1, last - length + 1))}–${count(last)}`;
-  return total === undefined ? shown : `${shown} of ${count(total)}${total === totalMax ? '+' : ''}`;
+  const shown = `${formatNumber(Math.max(1, last - length + 1))}–${formatNumber(last)}`;
+  return total === undefined ? shown : `${shown} of ${formatNumber(total)}${total === totalMax ? '+' : ''}`;
 }

@@ -31,6 +31,7 @@ import { ReuseOffer } from './reuse-offer.tsx';
 import { ShortUrlField } from './short-url-field.tsx';
 import { useNewLink } from './use-new-link.ts';
 import type { NewLinkForm } from './use-new-link.ts';
+import { WordsQuestion } from './words-question.tsx';
 
 const optionNames = draftFields.filter((name) => !['url', 'utm', 'title', 'tags'].includes(name));
 
@@ -94,6 +95,7 @@ export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain
           <LinkPreview links={plannedLinks(values)} />
         </div>
       )}
+      <WordsQuestion {...form.bind('url')} />
       <ErrorNotice error={form.error} />
       {form.isOwnUrl && <DuplicateOffer form={form} domains={domains} />}
       {!form.isBusy && <ReuseOffer links={plannedLinks(values)} domain={form.domain} />}

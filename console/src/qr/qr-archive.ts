@@ -7,7 +7,7 @@ import { scannedUrl, shortUrl } from '../addresses/short-url.ts';
 import { setJob } from '../jobs/jobs.ts';
 import { saveFile } from '../state/save-file.ts';
 import { errorText } from '../text/error-text.ts';
-import { formatBytes, plural } from '../text/format.ts';
+import { formatBytes, formatNumber, plural } from '../text/format.ts';
 import type { DesignOf } from './domain-logos.ts';
 import { qrFileOf } from './qr-image.ts';
 import type { QrFormat } from './qr-image.ts';
@@ -34,7 +34,7 @@ export async function downloadArchive(links: Links, designOf: DesignOf, format: 
   let pausedAtMs = -Infinity;
   const draw = async (link: Api.Link, done: number): Promise<Uint8Array> => {
     if (performance.now() - pausedAtMs > pauseIntervalMs) {
-      const text = `Prepared ${done.toLocaleString('en')} of ${plural(links.length, 'QR code')}`;
+      const text = `Prepared ${formatNumber(done)} of ${plural(links.length, 'QR code')}`;
       setJob(id, { text, progress: done / links.length, actions: [['Stop', () => stop.abort()]] });
       // Drawing blocks the page, which must render and handle input.
       await new Promise((resolve) => setTimeout(resolve));

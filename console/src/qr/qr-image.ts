@@ -28,7 +28,8 @@ const border = 4;
 /** The logo hides less than a tenth of the modules. Level H recovers 30 %, which leaves a reserve for wear. */
 const logoShare = 0.28;
 const pngPrefix = 'data:image/png;base64,';
-const logoPixels = 512;
+/** Enough for a code of 150 mm at 300 dpi. */
+export const logoPixels = 512;
 const logoFileMaxBytes = 20 * 1024 * 1024;
 /** The API's limit for a shared logo. */
 const sharedLogoMaxLength = 60_000;

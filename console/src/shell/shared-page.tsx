@@ -2,14 +2,15 @@
 import { ShortlinkError } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { BreakdownCard } from '../clicks/breakdown-cards.tsx';
 import { linkBreakdown, utmBreakdowns } from '../clicks/breakdowns.tsx';
-import { chosenIn, queryOf, utmFilters, visitFilters } from '../clicks/filters.ts';
+import { chosenIn, hrefWith, queryOf, utmFilters, visitFilters } from '../clicks/filters.ts';
+import type { Chosen } from '../clicks/filters.ts';
 import { reportTitle } from '../clicks/report-subject.ts';
 import { Statistics, topLinksMax, visitCards } from '../clicks/statistics.tsx';
 import { useClicks } from '../clicks/use-clicks.ts';
-import { api } from '../state/api.ts';
+import { api, hasStatus } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { recall, remember } from '../state/storage.ts';
 import { useStore } from '../state/store.ts';
@@ -21,7 +22,7 @@ import { Button } from '../ui/button.tsx';
 import { DataImage } from '../ui/data-image.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
-import { Empty } from '../ui/states.tsx';
+import { Empty, Notice } from '../ui/states.tsx';
 import { switchTheme } from './theme.ts';
 
 const languageOptions = languages.map(([code, name]) => [code, name] as const);
@@ -41,7 +42,11 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
     { isPublic: true },
   );
   const isGone = query.error instanceof ShortlinkError && query.error.field === 'token';
-  const report = isGone ? undefined : query.data;
+  const isOutside = !isGone && hasStatus(query.error, 404) && Object.keys(chosen).length > 0;
+  // The heading and the brand do not depend on the filters, so they outlast a filter that fails.
+  const lastReport = useRef<Api.SharedStats>(undefined);
+  lastReport.current = isGone ? undefined : (query.data ?? lastReport.current);
+  const report = lastReport.current;
   const cardsOf = (stats: Api.ClickStats): readonly BreakdownCard[] =>
     report?.code !== undefined
       ? visitCards(stats, 4)
@@ -73,6 +78,8 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
           <Empty icon="lock" title={t('This report is not available')}>
             {t('It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.')}
           </Empty>
+        ) : isOutside ? (
+          <OutsideNotice chosen={chosen} />
         ) : (
           <Statistics
             query={query}
@@ -91,15 +98,31 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
   );
 }
 
+function OutsideNotice({ chosen }: { readonly chosen: Chosen }): VNode {
+  const href = hrefWith(route.value, Object.fromEntries(Object.keys(chosen).map((name) => [name, ''])));
+  return (
+    <Notice
+      tone="warn"
+      action={
+        <a class="button" href={href}>
+          {t('Clear filters')}
+        </a>
+      }
+    >
+      {t('This report does not include the selected link or campaign.')}
+    </Notice>
+  );
+}
+
 /** Applies the reader's language to everything that is rendered until the page is left. */
 function useLanguage(): { readonly value: string; readonly onChange: (code: string) => void } {
   const [chosen, setChosen] = useState(() => recall('language'));
   const language = languageFor(chosen, navigator.languages);
   setLanguage(language);
   useLayoutEffect(() => {
-    document.documentElement.lang = language.locale;
+    document.documentElement.lang = language.tag;
     return () => void (document.documentElement.lang = 'en');
-  }, [language.locale]);
+  }, [language.tag]);
   const onChange = (code: string): void => {
     remember('language', code);
     setChosen(code);

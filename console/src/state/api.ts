@@ -33,8 +33,9 @@ export async function downloadCsv(path: string, edit: (csv: string) => string): 
     headers: { 'x-shortlink-session': '1', 'x-shortlink-team': team.value ?? '' },
   });
   if (!response.ok) throw await errorOf(response);
-  const name = /filename="(.+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? '';
-  saveCsvFile(name, [edit(await response.text())]);
+  // The last parameter has the exact name.
+  const name = /([^"']+)"?$/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? '';
+  saveCsvFile(decodeURIComponent(name), [edit(await response.text())]);
 }
 
 export function hasStatus(error: unknown, status: number): boolean {

@@ -4,6 +4,7 @@
 interface NodeSettings {
   readonly shortUrlBase: string;
   readonly historyDays: number;
+  readonly redirectMaxAgeSeconds: number;
   readonly fetchesTitles: boolean;
   readonly hasCountryDatabase: boolean;
   readonly goLinkDomains: readonly string[];

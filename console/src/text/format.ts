@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Formats counts, sizes and times for display.
+// Formats counts, sizes and times for display, in the reader's locale.
+import { locale } from './language.ts';
+
+export function formatNumber(value: number): string {
+  return value.toLocaleString(locale(), { maximumFractionDigits: 1 });
+}
 
 export function plural(count: number, noun: string): string {
-  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+  return `${formatNumber(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 export function capitalize(text: string): string {
@@ -15,15 +20,15 @@ export function formatBytes(bytes: number): string {
     0,
     units.findLastIndex((_, i) => bytes >= 1024 ** i),
   );
-  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`;
+  return `${formatNumber(bytes / 1024 ** power)} ${units[power]}`;
 }
 
 export function formatTime(time: string): string {
-  return new Date(time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+  return new Date(time).toLocaleString(locale(), { dateStyle: 'medium', timeStyle: 'short' });
 }
 
 export function formatDate(time: string): string {
-  return new Date(time).toLocaleDateString(undefined, { dateStyle: 'medium' });
+  return new Date(time).toLocaleDateString(locale(), { dateStyle: 'medium' });
 }
 
 const minutesPer = [

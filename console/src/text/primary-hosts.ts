@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Codes and filters identify a domain by its original name, but people know it by its current host.
+import { toUnicode } from 'punycode';
 import type { Api } from '@shortlink/client';
 
 let hosts: ReadonlyMap<string, string | undefined> = new Map();
@@ -15,4 +16,9 @@ export function addPrimaryHosts(byName: Api.SharedStats['primaryHosts'] = {}): v
 
 export function primaryHostOf(name: string): string {
   return hosts.get(name) ?? name;
+}
+
+/** Returns a domain's host as people write it, such as `bücher.example` for `xn--bcher-kva.example`. */
+export function readableHostOf(name: string): string {
+  return toUnicode(primaryHostOf(name));
 }

@@ -2,6 +2,7 @@
 // A filter with too many choices for a select element: a button that opens a searchable list.
 import type { ComponentChildren, VNode } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { locale } from '../text/language.ts';
 import { Icon } from './icon.tsx';
 import { placeMenu } from './menu.tsx';
 import { focusByArrowKey } from './roving-focus.ts';
@@ -113,7 +114,7 @@ function ChoiceButton(
   const { value, text, count, isChosen, onChoose } = props;
   return (
     <button type="button" aria-pressed={isChosen} onClick={() => onChoose(value)}>
-      <bdi class="grow truncate">{text}</bdi> <small>{count?.toLocaleString('en')}</small>
+      <bdi class="grow truncate">{text}</bdi> <small>{count?.toLocaleString(locale())}</small>
       {isChosen && <Icon name="check" />}
     </button>
   );

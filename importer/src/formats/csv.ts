@@ -7,6 +7,7 @@ import { tooLong } from '../model/text.ts';
 import type { Line } from '../model/text.ts';
 
 export interface TableRow {
+  /** The number that a spreadsheet shows beside the row, so line breaks within cells do not count. */
   readonly line: number;
   readonly cells: readonly string[];
   readonly problem?: string;
@@ -23,13 +24,15 @@ export async function* readCsv(
   separator: string,
 ): AsyncGenerator<readonly TableRow[]> {
   let pending: readonly Line[] = [];
+  let breaksInCells = 0;
   const take = (isLast: boolean): readonly TableRow[] => {
     const rows: TableRow[] = [];
     let index = 0;
     while (index < pending.length) {
       const { row, lines, isOpen = false } = rowAt(pending, index, separator);
       if (isOpen && !isLast) break;
-      rows.push(row);
+      rows.push(breaksInCells === 0 ? row : { ...row, line: row.line - breaksInCells });
+      breaksInCells += lines - 1;
       index += lines;
     }
     pending = pending.slice(index);

@@ -157,6 +157,8 @@ export const de = {
   'This report is not available': 'Dieser Bericht ist nicht verfügbar',
   'It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.':
     'Er ist ausgesetzt, abgelaufen oder wurde widerrufen, oder seine URL ist unvollständig. Wenden Sie sich an die Person, die ihn gesendet hat.',
+  'This report does not include the selected link or campaign.':
+    'Dieser Bericht enthält den gewählten Link oder die gewählte Kampagne nicht.',
   // Filters that only the console sets
   Tag: 'Tag',
   Owner: 'Eigentümer',

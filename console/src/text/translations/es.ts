@@ -157,6 +157,8 @@ export const es: Translation = {
   'This report is not available': 'Este informe no está disponible',
   'It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.':
     'Está suspendido, ha caducado o se ha revocado, o su URL está incompleta. Consulta a la persona que lo envió.',
+  'This report does not include the selected link or campaign.':
+    'Este informe no incluye el enlace o la campaña seleccionados.',
   // Filters that only the console sets
   Tag: 'Etiqueta',
   Owner: 'Propietario',

@@ -159,6 +159,8 @@ export const fr: Translation = {
   'This report is not available': 'Ce rapport n’est pas disponible',
   'It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.':
     'Il est suspendu, a expiré ou a été révoqué, ou son URL est incomplète. Contactez la personne qui l’a envoyé.',
+  'This report does not include the selected link or campaign.':
+    'Ce rapport n’inclut pas le lien ou la campagne sélectionnés.',
   // Filters that only the console sets
   Tag: 'Tag',
   Owner: 'Propriétaire',

@@ -157,6 +157,8 @@ export const ja: Translation = {
   'This report is not available': 'このレポートは利用できません',
   'It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.':
     '停止中、期限切れ、取り消し済みのいずれかであるか、URLが不完全です。送信者にお問い合わせください。',
+  'This report does not include the selected link or campaign.':
+    '選択したリンクまたはキャンペーンは、このレポートに含まれていません。',
   // Filters that only the console sets
   Tag: 'タグ',
   Owner: '所有者',

@@ -44,8 +44,8 @@ test.for([
   ['ja', ['de'], 'ja'],
   ['pt', ['en', 'pt-PT'], 'pt-PT'],
   ['constructor', ['es-MX'], 'es-MX'],
-] as const)('the choice %s and the browser’s %j select %s', ([chosen, browser, locale]) => {
-  expect(languageFor(chosen, browser)).toMatchObject({ locale, code: locale.slice(0, 2) });
+] as const)('the choice %s and the browser’s %j select %s', ([chosen, browser, tag]) => {
+  expect(languageFor(chosen, browser)).toMatchObject({ tag, code: tag.slice(0, 2) });
 });
 
 test('numbers and plurals follow the locale, and values stay text', () => {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The languages of a shared report, which are those that the visitor pages have built in.
+import { validLocales } from '../locales.ts';
 import { de } from './de.ts';
 import type { Translation } from './de.ts';
 import { es } from './es.ts';
@@ -8,8 +9,10 @@ import { ja } from './ja.ts';
 import { pt } from './pt.ts';
 
 export interface Language {
-  /** A BCP 47 tag, whose region selects the formats. */
-  readonly locale: string;
+  /** The BCP 47 tag of the texts. */
+  readonly tag: string;
+  /** The BCP 47 tag of numbers and dates, if it is not the browser's. */
+  readonly formats?: string | undefined;
   /** Undefined for English. */
   readonly translation?: Translation | undefined;
 }
@@ -24,25 +27,18 @@ export const languages: readonly (readonly [code: string, name: string, translat
   ['ja', '日本語', ja],
 ];
 
-function parsed(tag: string): Intl.Locale | undefined {
-  try {
-    return new Intl.Locale(tag);
-  } catch {
-    return undefined;
-  }
-}
-
 /**
- * Returns the language that the reader has chosen, or else the first of the browser's that is offered. The browser also
- * supplies its region, so that `de-CH` and `en-GB` have their own numbers and dates.
+ * Returns the language that the reader has chosen, or else the first of the browser's that is offered. A chosen language also
+ * selects the formats. The browser supplies its region, so that `de-CH` and `en-GB` have their own numbers and dates.
  */
 export function languageFor(
   chosen: string | undefined,
   browserTags: readonly string[],
 ): Language & { readonly code: string } {
-  const preferred = browserTags.flatMap((tag) => parsed(tag) ?? []);
+  const preferred = validLocales(browserTags);
   const wanted = [chosen, ...preferred.map(({ language }) => language)];
   const [code = 'en', , translation] =
     wanted.flatMap((one) => languages.filter(([offered]) => offered === one))[0] ?? [];
-  return { code, translation, locale: preferred.find(({ language }) => language === code)?.baseName ?? code };
+  const tag = preferred.find(({ language }) => language === code)?.baseName ?? code;
+  return { code, translation, tag, formats: code === chosen ? tag : undefined };
 }

@@ -157,6 +157,8 @@ export const pt: Translation = {
   'This report is not available': 'Este relatório não está disponível',
   'It is suspended, has expired or was revoked, or its URL is incomplete. Ask the person who sent it.':
     'Ele está suspenso, expirou ou foi revogado, ou sua URL está incompleta. Fale com a pessoa que o enviou.',
+  'This report does not include the selected link or campaign.':
+    'Este relatório não inclui o link ou a campanha selecionados.',
   // Filters that only the console sets
   Tag: 'Tag',
   Owner: 'Proprietário',

@@ -9,6 +9,7 @@ const settings = {
   historyDays: 30,
   goLinkDomains: [],
   hasCountryDatabase: false,
+  redirectMaxAgeSeconds: 30,
   fetchesTitles: false,
 };
 const site = new ConsoleSite(

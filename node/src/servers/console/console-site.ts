@@ -18,6 +18,7 @@ export interface ConsoleResponse {
 interface ConsoleSettings {
   readonly shortUrlBase: string;
   readonly historyDays: number;
+  readonly redirectMaxAgeSeconds: number;
   readonly fetchesTitles: boolean;
   readonly hasCountryDatabase: boolean;
   readonly goLinkDomains: readonly string[];

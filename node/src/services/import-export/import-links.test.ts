@@ -47,6 +47,13 @@ const changes = {
   purged: async (code: string) => links.purge(code, options),
 };
 
+test('an update names the link that an edited row without a code may mean', async () => {
+  const code = await codeOf({ url, title: 'Teh title' });
+  const edited = await one({ url, title: 'The title' }, { ...update, dryRun: true });
+  expect(edited).toMatchObject({ ...result('created', `already has the link "${code}"`), reason: undefined });
+  expect((await one({ url: other }, update)).reason).toBe('codeAssigned');
+});
+
 describe('a row whose code is in use', () => {
   test.each([
     ['rules', { rules: [{ percent: 100, url: other }] }],

@@ -9,7 +9,7 @@ import { readHolders, readStates } from '../shared/code-holders.ts';
 import type { Holder } from '../shared/code-holders.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
-import { isLive } from './import-plan.ts';
+import { isLive, withNotes } from './import-plan.ts';
 import type { ImportOptions, ImportResult, LiveRow, Plan } from './import-plan.ts';
 import type { Candidate } from './imported-link.ts';
 import { wantedOf } from './row-codes.ts';
@@ -62,8 +62,22 @@ export async function planImport(
       if (codes.length > 0) known.similar.set(defined(missing[i], 'row'), codes);
     if (lists.some((codes) => codes.length > 0)) plans = await planAll();
   }
+  if (onConflict === 'update' && !reuse) plans = await withTwinNotes(context, plans, options);
   const stop = onConflict === 'fail' ? plans.findIndex(({ status }) => status === 'conflict') : -1;
   return stop === -1 ? plans : plans.slice(0, stop + 1);
+}
+
+/** An update cannot tell an edited row without a code from a new one, so it names the link that the row may mean. */
+async function withTwinNotes(context: ReuseContext, plans: readonly Plan[], options: ImportOptions): Promise<Plan[]> {
+  const rows = plans.flatMap(({ create }) => (create && isLive(create) && create.code === undefined ? create : []));
+  const lists = await context.finder.similarCodes(rows.map(wantedOf), {}, options);
+  const twins = new Map<Candidate | undefined, string | undefined>(rows.map((row, i) => [row, lists[i]?.[0]]));
+  return plans.map((plan) => {
+    const twin = twins.get(plan.create);
+    if (twin === undefined) return plan;
+    const note = `the destination already has the link "${twin}"; to update that link instead, give the row its code`;
+    return withNotes({ ...plan, reason: undefined }, plan.message, note);
+  });
 }
 
 /** Like `readHolders`, but with one read per shard for the unused codes and live links, which are nearly all. */

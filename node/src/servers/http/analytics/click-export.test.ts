@@ -12,6 +12,7 @@ import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { adminToken, apiToken, startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
+import { downloadHeaders } from './click-export.ts';
 
 let api: ApiFixture;
 beforeEach(async () => {
@@ -95,6 +96,9 @@ test('a CSV file is named after its selection, and has the short URL, title and 
   await add('sale', { count: 3, scan: true }, { at: '2029-01-01' });
   const response = await download('tag=spring&scan=true&from=2030-03-04&timeZone=Europe/Berlin&format=csv');
   expect(response.headers.get('content-disposition')).toBe('attachment; filename="link-clicks-spring.csv"');
+  expect(downloadHeaders('clicks', { utmCampaign: 'advent grüße' }, 'csv')[1][1]).toBe(
+    `attachment; filename="clicks-advent-gr--e.csv"; filename*=UTF-8''clicks-advent-gr%C3%BC%C3%9Fe.csv`,
+  );
   expect((await response.text()).split('\n')).toEqual([
     'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total,from,to,timeZone,filters',
     `sale,https://go.example/sale,"'=Sale, ""now""",https://example.com/?utm_source=Mail,spring,ann,mail,none,none,false,3,3,0,0,,2030-03-04,2030-03-10,Europe/Berlin,"tag=spring; scan=true"`,

@@ -76,11 +76,14 @@ export function downloadHeaders(prefix: string, selector: LinkSelector, format: 
   const name = parts
     .filter((part) => part !== undefined)
     .join('-')
-    .replaceAll(/[^\w.-]/g, '-')
-    .slice(0, nameMaxLength);
+    .replaceAll(/[^\p{L}\p{M}\p{N}_.-]/gu, '-')
+    .slice(0, nameMaxLength)
+    .toWellFormed();
+  const ascii = name.replaceAll(/\P{ASCII}/gu, '-');
+  const exact = ascii === name ? '' : `; filename*=UTF-8''${encodeURIComponent(name)}.${format}`;
   return [
     ['content-type', contentTypes[format]],
-    ['content-disposition', `attachment; filename="${name}.${format}"`],
+    ['content-disposition', `attachment; filename="${ascii}.${format}"${exact}`],
   ] as const;
 }
 

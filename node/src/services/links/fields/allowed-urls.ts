@@ -84,7 +84,7 @@ export function parseDestination(input: string, policy: DestinationPolicy): Dest
   const scheme = parsed.protocol.slice(0, -1);
   if (!policy.schemes.has(scheme))
     return rejected(
-      `has the scheme ${scheme}, which is not allowed; add it to the option links.schemes, or use one of: ${[...policy.schemes].join(', ')}`,
+      `has the scheme ${scheme}, which is not allowed; use one of the schemes in links.schemes: ${[...policy.schemes].join(', ')}`,
     );
   if (parsed.username !== '' || parsed.password !== '') return rejected('must not contain a user name or password');
   if (isOwnHost(parsed, policy))
