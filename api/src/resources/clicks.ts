@@ -57,7 +57,9 @@ export const selection = {
     .trim()
     .max(64)
     .optional()
-    .describe('A year, quarter or month instead of from and to, such as 2026, 2026-Q1 or 2026-03.'),
+    .describe(
+      'Instead of from and to: yesterday, last-week, or a year, quarter, month or ISO week, such as 2026, 2026-Q1, 2026-03 or 2026-W09.',
+    ),
   codes: boundedArray(z.string(), 100).optional().describe('Only the links with these codes. May be repeated.'),
   tags: boundedArray(name, 20).optional().describe('Only links that have one of these tags now. May be repeated.'),
   currentLinks: z

@@ -5,7 +5,17 @@ import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { t } from '../text/language.ts';
 import { ToolbarSelect } from '../ui/select.tsx';
-import { addDays, fitsInYear, periodMaxDays, periodOf, periodParams, presetOf, presets } from './periods.ts';
+import {
+  addDays,
+  daysOfWeek,
+  fitsInYear,
+  periodMaxDays,
+  periodOf,
+  periodParams,
+  presetOf,
+  presets,
+  weekOf,
+} from './periods.ts';
 import { ownZone, zoneLabel } from './time-zone.ts';
 
 const baselines = [
@@ -14,7 +24,20 @@ const baselines = [
 ] as const;
 
 /** Bookmarks and shared reports may select the other presets. */
-const offered = new Set(['1', '7', '30', 'month', 'last-month', 'last-quarter', 'year', 'last-year', 'all', 'custom']);
+const offered = new Set([
+  '1',
+  'yesterday',
+  '7',
+  'last-week',
+  '30',
+  'month',
+  'last-month',
+  'last-quarter',
+  'year',
+  'last-year',
+  'all',
+  'custom',
+]);
 
 export function PeriodPicker(): VNode {
   const { params } = useStore(route);
@@ -47,6 +70,12 @@ export function PeriodPicker(): VNode {
       onChange={({ currentTarget: { value, validity } }) => value !== '' && validity.valid && setDate(name, value)}
     />
   );
+  const setWeek = (week: string): void => {
+    const days = daysOfWeek(week);
+    if (days === undefined) return;
+    setParam('from', days[0]);
+    setParam('to', days[1]);
+  };
   const options = presets
     .filter(([key]) => offered.has(key) || key === preset)
     .map(([key, label]) => [key, t(label)] as const);
@@ -55,6 +84,17 @@ export function PeriodPicker(): VNode {
       <ToolbarSelect label={t('Period')} value={preset} options={options} onChange={choose} />
       {preset === 'custom' && dateInput('from', t('First day'))}
       {preset === 'custom' && dateInput('to', t('Last day'))}
+      {preset === 'custom' && (
+        <input
+          type="week"
+          aria-label={t('Week')}
+          placeholder="2030-W09"
+          ref={(input) => {
+            if (input && input !== document.activeElement) input.value = weekOf(period);
+          }}
+          onChange={({ currentTarget }) => setWeek(currentTarget.value)}
+        />
+      )}
       {fitsInYear(period) && (
         <ToolbarSelect
           label={t('Baseline')}

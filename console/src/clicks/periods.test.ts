@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from 'vitest';
-import { beyondAllTime, missesClicks, periodOf, portablePeriod, previousByOf, spanText } from './periods.ts';
+import {
+  daysOfWeek,
+  beyondAllTime,
+  missesClicks,
+  periodOf,
+  portablePeriod,
+  previousByOf,
+  spanText,
+  weekOf,
+} from './periods.ts';
 
 /** Sunday evening in Los Angeles, and Monday in Berlin. */
 const nowMs = Date.parse('2030-04-01T03:00:00Z');
@@ -69,4 +78,12 @@ test.each([
   [3, { total: 1604, caveats: ['totalsUnfiltered'] }, false],
 ] as const)('a period with %i clicks of %o misses them: %s', (clicks, totals, expected) => {
   expect(missesClicks({ ...totals, period: { clicks } })).toBe(expected);
+});
+
+test('an ISO week converts to its days and back', () => {
+  expect(daysOfWeek('2026-W53')).toEqual(['2026-12-28', '2027-01-03']);
+  expect(daysOfWeek('2026-w01')).toEqual(['2025-12-29', '2026-01-04']);
+  expect(['2027-W53', '2027-W00', '0002-W01', ''].flatMap((text) => daysOfWeek(text) ?? [])).toEqual([]);
+  expect(weekOf({ from: '2025-12-29', to: '2026-01-04' })).toBe('2026-W01');
+  expect(weekOf({ from: '2025-12-30', to: '2026-01-05' })).toBe('');
 });

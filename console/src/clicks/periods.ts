@@ -37,6 +37,23 @@ export function mondayOf(date: string): string {
   return addDays(date, -((new Date(date).getUTCDay() + 6) % 7));
 }
 
+/** Returns the ISO week that consists of exactly these days, such as 2030-W09, or an empty string. */
+export function weekOf({ from, to }: Pick<Period, 'from' | 'to'>): string {
+  if (from !== mondayOf(from) || to !== addDays(from, 6)) return '';
+  const year = addDays(from, 3).slice(0, 4);
+  const week = 1 + (Date.parse(from) - Date.parse(mondayOf(`${year}-01-04`))) / (7 * dayMs);
+  return `${year}-W${String(week).padStart(2, '0')}`;
+}
+
+/** Returns undefined if the text is not an ISO week. Some browsers show a text field instead of a picker. */
+export function daysOfWeek(text: string): Days | undefined {
+  const [name, year, week] = /^(2\d{3})-W(\d\d)$/.exec(text.trim().toUpperCase()) ?? [];
+  if (name === undefined) return undefined;
+  const from = addDays(mondayOf(`${year}-01-04`), 7 * (Number(week) - 1));
+  const to = addDays(from, 6);
+  return weekOf({ from, to }) === name ? [from, to] : undefined;
+}
+
 const startOfMonths =
   (count: number) =>
   (date: string): string => {

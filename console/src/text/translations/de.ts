@@ -42,6 +42,7 @@ export const de = {
   'Last 2 years': 'Letzte 2 Jahre',
   'All time': 'Gesamter Zeitraum',
   'Custom range': 'Eigener Zeitraum',
+  Week: 'Woche',
   'First day': 'Erster Tag',
   'Last day': 'Letzter Tag',
   Baseline: 'Vergleichszeitraum',

@@ -43,6 +43,7 @@ export const es: Translation = {
   'Last 2 years': 'Últimos 2 años',
   'All time': 'Desde el inicio',
   'Custom range': 'Periodo personalizado',
+  Week: 'Semana',
   'First day': 'Primer día',
   'Last day': 'Último día',
   Baseline: 'Periodo de comparación',

@@ -43,6 +43,7 @@ export const fr: Translation = {
   'Last 2 years': '2 dernières années',
   'All time': 'Depuis le début',
   'Custom range': 'Période personnalisée',
+  Week: 'Semaine',
   'First day': 'Premier jour',
   'Last day': 'Dernier jour',
   Baseline: 'Période de comparaison',

@@ -43,6 +43,7 @@ export const ja: Translation = {
   'Last 2 years': '過去2年間',
   'All time': '全期間',
   'Custom range': '期間を指定',
+  Week: '週',
   'First day': '開始日',
   'Last day': '終了日',
   Baseline: '比較対象',

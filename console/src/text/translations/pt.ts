@@ -43,6 +43,7 @@ export const pt: Translation = {
   'Last 2 years': 'Últimos 2 anos',
   'All time': 'Todo o período',
   'Custom range': 'Período personalizado',
+  Week: 'Semana',
   'First day': 'Primeiro dia',
   'Last day': 'Último dia',
   Baseline: 'Período de comparação',

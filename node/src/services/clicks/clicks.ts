@@ -112,6 +112,11 @@ export class ClickService {
     this.#settings = settings;
   }
 
+  /** The time that periods such as yesterday refer to. */
+  nowMs(): number {
+    return this.#dependencies.clock.nowMs();
+  }
+
   /** Returns a service for which only some links exist. See `restrictLinks`. */
   within(isIncluded: (link: Link) => boolean): ClickService {
     const dependencies = this.#dependencies;

@@ -48,7 +48,7 @@ export const clickFlags = {
   period: {
     kind: 'string',
     unit: 'PERIOD',
-    help: 'A year, quarter or month instead of --from and --to, such as 2026, 2026-Q1 or 2026-03.',
+    help: 'Instead of --from and --to: yesterday, last-week, or a year, quarter, month or ISO week, such as 2026, 2026-Q1, 2026-03 or 2026-W09.',
   },
 } as const satisfies OptionTable;
 

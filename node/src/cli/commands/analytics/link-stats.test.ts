@@ -18,6 +18,7 @@ test('--period selects a year, quarter or month, which can be compared with the 
     ['2025-q1 --previous-by year', 300, 1],
     ['2025-Q1 --previous-by quarter', 300, 20],
     ['2025 --previous-by year', 4300, 21],
+    ['2025-W14 --previous', 4300, 0],
     ['2025-02 --previous-by year --interval hour', 0, 1],
   ] as const) {
     const { out } = await run(`link stats --utm-campaign sale --output json --period ${flags}`);

@@ -187,3 +187,18 @@ test('a download ends when its API key is revoked', async () => {
   });
   await expect(download('format=csv', token).then(async (response) => response.text())).rejects.toThrow(TypeError);
 });
+
+test('all pages of an export of yesterday have the same day, even if midnight passes', async () => {
+  await create('busy');
+  for (let hour = 10; hour < 21; hour++) {
+    const at = `2030-03-09T${hour}:20:00Z`;
+    await add('busy', ...Array.from({ length: 1000 }, (_, i) => ({ at, referrer: `https://h${i}.example/` })));
+  }
+  const query = 'rows=combinations&period=yesterday';
+  const first = (await api.request('GET', `/api/v1/clicks:export?${query}`)).body as Api.ClickExportPage;
+  expect(first.nextCursor).toBeDefined();
+  api.shards.nowMs += 86_400_000;
+  const all = [first, ...(await pages(query, first.nextCursor))];
+  expect(all.flatMap(({ combinations = [] }) => combinations)).toHaveLength(11_000);
+  expect(await combinationRows('period=yesterday')).toEqual([]);
+});

@@ -7,7 +7,7 @@ import { clickCsv } from '../../../services/clicks/export/click-csv.ts';
 import { withStoredNames } from '../../../services/clicks/query/filter-values.ts';
 import { isHistory, isWholeCluster } from '../../../services/clicks/query/link-selection.ts';
 import type { ClickOptions } from '../../../services/clicks/query/link-selection.ts';
-import { withCalendarDates } from '../../../services/clicks/read/calendar-period.ts';
+import { isRelativePeriod, withCalendarDates } from '../../../services/clicks/read/calendar-period.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { incompleteExport } from '../../../services/search/incomplete-export.ts';
 import { hasScope, missingPermission } from '../../auth/authorization.ts';
@@ -20,7 +20,7 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
   return {
     getClicks: withQueryWarnings(async ({ format, omitSelection, excludeBlocked = false, ...given }, context) => {
       const currentLinks = excludeBlocked || given.currentLinks;
-      const query = await withStoredNames({ ...withCalendarDates(given), currentLinks });
+      const query = await withStoredNames({ ...withCalendarDates(given, clicks.nowMs()), currentLinks });
       const service = excludeBlocked ? clicks.within(({ block }) => block === undefined) : clicks;
       const stats = statsJson(await service.stats(query, optionsOf(context)));
       const isCsv =
@@ -31,15 +31,19 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
       for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
       return new JsonText(clickCsv(stats, omitSelection === true ? undefined : query));
     }),
-    exportClicks: withQueryWarnings(async ({ rows, format, cursor, ...selection }, context) => {
-      const stored = await withStoredNames(withCalendarDates(selection));
+    exportClicks: withQueryWarnings(async ({ rows, format, cursor: given, ...selection }, context) => {
+      const { cursor, startMs, prefix: cursorPrefix } = exportStart(selection.period, given, clicks.nowMs());
+      const stored = await withStoredNames(withCalendarDates(selection, startMs));
       const isOfOwner = isHistory(stored) && !isWholeCluster(stored, optionsOf(context));
       const { currentLinks = isOfOwner || undefined } = stored;
       const query = clicks.withLastDay({ ...stored, currentLinks, interval: 'day' } as const);
       const options = () => ({ ...optionsOf(context), ...context.newDeadline() });
       const request = { clicks, shortUrls, rows, query, options };
       const clicksHeld = await clicks.whyHeld();
-      if (format === 'json') return { ...(await exportPage(request, cursor)), clicksHeld };
+      if (format === 'json') {
+        const page = await exportPage(request, cursor);
+        return { ...page, nextCursor: page.nextCursor && cursorPrefix + page.nextCursor, clicksHeld };
+      }
       const pieces = await exportPieces(request, format, cursor);
       warnIfHeld(context, clicksHeld);
       const prefix = rows === 'links' ? 'link-clicks' : 'click-combinations';
@@ -54,6 +58,13 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
       return { accepted: visits.length };
     },
   };
+}
+
+/** With a period such as yesterday, the cursor carries the time of the first page, so that midnight changes no dates. */
+function exportStart(period: string | undefined, given: string | undefined, nowMs: number) {
+  if (!isRelativePeriod(period)) return { cursor: given, startMs: nowMs, prefix: '' };
+  const [, startMs = Math.floor(nowMs), cursor = given] = /^(\d{1,14})@(.+)$/s.exec(given ?? '') ?? [];
+  return { cursor, startMs: Number(startMs), prefix: `${startMs}@` };
 }
 
 /** A file has no field for the cause, so it becomes the response's warning. */

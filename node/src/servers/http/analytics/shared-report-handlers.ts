@@ -11,6 +11,7 @@ import { splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { userPrefix } from '@shortlink/common/user-ids.ts';
+import type { ClickService } from '../../../services/clicks/clicks.ts';
 import { withStoredNames } from '../../../services/clicks/query/filter-values.ts';
 import { withCalendarDates } from '../../../services/clicks/read/calendar-period.ts';
 import type { DomainService } from '../../../services/domains/domains.ts';
@@ -32,6 +33,7 @@ import { statsJson } from './click-handlers.ts';
 
 interface Services {
   readonly sharedReports: SharedReports;
+  readonly clicks: ClickService;
   readonly authenticator: Authenticator;
   readonly teams: Teams;
   readonly users: Users;
@@ -49,7 +51,7 @@ export function sharedReportHandlers(
   services: Services,
   shortUrls: ShortUrls,
 ): Handlers<typeof sharedReportOperations> {
-  const { sharedReports: reports, apiUrl, brand = {} } = services;
+  const { sharedReports: reports, clicks, apiUrl, brand = {} } = services;
   const addressOf = ({ value: { view } }: StoredReport, token: string) => {
     const url = apiUrl ? `${apiUrl.replace(/\/+$/, '')}/console/#/shared/${token}` : undefined;
     return { token, url, view };
@@ -93,7 +95,8 @@ export function sharedReportHandlers(
       if ((code !== undefined && link === undefined) || (await issuerState(services, report)).status !== 'active')
         throw noReport();
       const site = await reports.siteOf(report, options);
-      const stats = await reports.stats(report, await withStoredNames(withCalendarDates(query)), options);
+      const dated = withCalendarDates(query, clicks.nowMs());
+      const stats = await reports.stats(report, await withStoredNames(dated), options);
       const json = statsJson(stats);
       const codes = [code, ...(query.codes ?? []), ...(json.topLinks ?? []).map((one) => one.code)];
       // Parsing drops the fields that the schema does not list.
