@@ -296,7 +296,7 @@ export interface Methods {
     readonly from?: string | undefined;
     /** Last day, inclusive, as YYYY-MM-DD. Defaults to today. A timestamp of midnight ends the day before. */
     readonly to?: string | undefined;
-    /** A year, quarter or month instead of from and to, such as 2026, 2026-Q1 or 2026-03. */
+    /** Instead of from and to: yesterday, last-week, or a year, quarter, month or ISO week, such as 2026, 2026-Q1, 2026-03 or 2026-W09. */
     readonly period?: string | undefined;
     /** Only the links with these codes. May be repeated. */
     readonly codes?: ReadonlyArray<string> | undefined;
@@ -363,7 +363,7 @@ export interface Methods {
     readonly from?: string | undefined;
     /** Last day, inclusive, as YYYY-MM-DD. Defaults to today. A timestamp of midnight ends the day before. */
     readonly to?: string | undefined;
-    /** A year, quarter or month instead of from and to, such as 2026, 2026-Q1 or 2026-03. */
+    /** Instead of from and to: yesterday, last-week, or a year, quarter, month or ISO week, such as 2026, 2026-Q1, 2026-03 or 2026-W09. */
     readonly period?: string | undefined;
     /** Only the links with these codes. May be repeated. */
     readonly codes?: ReadonlyArray<string> | undefined;
@@ -480,7 +480,7 @@ export interface Methods {
     readonly from?: string | undefined;
     /** Last day, inclusive, as YYYY-MM-DD. Defaults to today. A timestamp of midnight ends the day before. */
     readonly to?: string | undefined;
-    /** A year, quarter or month instead of from and to, such as 2026, 2026-Q1 or 2026-03. */
+    /** Instead of from and to: yesterday, last-week, or a year, quarter, month or ISO week, such as 2026, 2026-Q1, 2026-03 or 2026-W09. */
     readonly period?: string | undefined;
     /** The period may have up to 1,100 days, or 92 by hour. */
     readonly interval?: "hour" | "day" | undefined;
@@ -854,7 +854,7 @@ export interface Methods {
     readonly actor?: string | undefined;
     /** Only the events of the user with this ID, including those of their address keys. */
     readonly user?: string | undefined;
-    /** Only events of these types. */
+    /** Only events of these types. Defaults to all except `link.clicked`. */
     readonly type?: ReadonlyArray<EventType> | undefined;
     /** Only events at or after this time. */
     readonly since?: string | undefined;
@@ -1248,7 +1248,7 @@ export interface AuditEvent {
   readonly id: string;
   readonly type: EventType;
   readonly time: string;
-  /** The token or user that made the change. Omitted for an expiry. */
+  /** The token or user that made the change. Omitted for an expiry and for clicks. */
   readonly actor?: string;
   /** What the actor authenticated with, such as `key:ID`, `key:ID/signed:ID` or `user:ID/session:ID`. */
   readonly credential?: string;
@@ -1264,8 +1264,14 @@ export interface AuditEvent {
   readonly url?: string;
   /** Every destination after the change: `url`, `expiredUrl`, `urlTemplate` and rules. Erased by a purge. */
   readonly destinations?: ReadonlyArray<EventDestination>;
-  /** The new creator ID after a transfer. Erased by a purge. */
+  /** The new owner after a transfer, or the owner of a clicked link. Erased by a purge. */
   readonly creatorId?: string;
+  /** The external ID of the link. Erased by a purge. */
+  readonly externalId?: string;
+  /** The number of clicks that a `link.clicked` event stands for. */
+  readonly clicks?: number;
+  /** The time of the first of these clicks. All are in the same quarter hour. */
+  readonly clickedAt?: string;
   /** The result of a request: `ok`, or the kind of its error. */
   readonly outcome?: string;
   /** What an access change applies to, such as `user:ID`, `key:ID` or `team:NAME`. */
@@ -1967,6 +1973,8 @@ export interface CreatedWebhook {
   /** The receiver’s http or https URL. */
   readonly url: string;
   readonly types: ReadonlyArray<EventType>;
+  /** Only the events of this owner’s links are sent, such as those of team:NAME. */
+  readonly creatorId?: string;
   /** active: events are being delivered. failing: the last delivery failed and will be retried. paused: events wait until the webhook is resumed. */
   readonly status: "active" | "failing" | "paused";
   /** manual: an administrator paused it. failing: deliveries failed for a day. gone: the receiver returned 410. restored: the cluster was restored from a backup. */
@@ -2181,7 +2189,7 @@ export interface EventPage {
   readonly warnings?: ReadonlyArray<string>;
 }
 
-export type EventType = "link.created" | "link.updated" | "link.deleted" | "link.expired" | "link.restored" | "link.imported" | "link.purged" | "link.transferred" | "link.blocked" | "link.unblocked" | "session.created" | "admin.request" | "session.failed" | "user.changed";
+export type EventType = "link.created" | "link.updated" | "link.deleted" | "link.expired" | "link.restored" | "link.imported" | "link.purged" | "link.transferred" | "link.blocked" | "link.unblocked" | "session.created" | "admin.request" | "session.failed" | "user.changed" | "link.clicked";
 
 export interface ExcludedLinks {
   readonly links: number;
@@ -3242,6 +3250,8 @@ export interface NewWebhook {
   readonly url: string;
   /** Defaults to all link events except `link.imported`. */
   readonly types?: ReadonlyArray<EventType>;
+  /** Only the events of this owner’s links are sent, such as those of team:NAME. */
+  readonly creatorId?: string;
 }
 
 export interface Node {
@@ -4403,6 +4413,8 @@ export interface Webhook {
   /** The receiver’s http or https URL. */
   readonly url: string;
   readonly types: ReadonlyArray<EventType>;
+  /** Only the events of this owner’s links are sent, such as those of team:NAME. */
+  readonly creatorId?: string;
   /** active: events are being delivered. failing: the last delivery failed and will be retried. paused: events wait until the webhook is resumed. */
   readonly status: "active" | "failing" | "paused";
   /** manual: an administrator paused it. failing: deliveries failed for a day. gone: the receiver returned 410. restored: the cluster was restored from a backup. */
@@ -4424,6 +4436,8 @@ export interface WebhookChanges {
   /** The receiver’s http or https URL. */
   readonly url?: string;
   readonly types?: ReadonlyArray<EventType>;
+  /** The owner whose events are sent, or null for all owners. */
+  readonly creatorId?: string | null;
   readonly paused?: boolean;
 }
 

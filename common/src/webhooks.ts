@@ -3,7 +3,12 @@ import { eventTypes, isLinkEvent } from './events.ts';
 import type { EventType } from './events.ts';
 
 /** All webhooks share one record, so `maxWebhooks` URLs must fit in `limits.recordValueMaxBytes`. */
-export const webhookLimits = { maxWebhooks: 20, urlMaxBytes: 1024, maxOverlapSeconds: 30 * 86_400 } as const;
+export const webhookLimits = {
+  maxWebhooks: 20,
+  urlMaxBytes: 1024,
+  maxOverlapSeconds: 30 * 86_400,
+  concurrentClicks: 25,
+} as const;
 
 /** An import would put thousands of events ahead of all others, so `link.imported` is opt-in. */
 export const defaultWebhookTypes: readonly EventType[] = eventTypes.filter(

@@ -12,7 +12,10 @@ export const auditEvent = z
     id: z.string().describe('Unique, and the same in every response.'),
     type: eventType,
     time: timestamp,
-    actor: z.string().optional().describe('The token or user that made the change. Omitted for an expiry.'),
+    actor: z
+      .string()
+      .optional()
+      .describe('The token or user that made the change. Omitted for an expiry and for clicks.'),
     credential: z
       .string()
       .optional()
@@ -29,7 +32,15 @@ export const auditEvent = z
       .array(z.object({ field: z.string(), url: z.string() }).meta({ id: 'EventDestination' }))
       .optional()
       .describe('Every destination after the change: `url`, `expiredUrl`, `urlTemplate` and rules. Erased by a purge.'),
-    creatorId: z.string().optional().describe('The new creator ID after a transfer. Erased by a purge.'),
+    creatorId: z
+      .string()
+      .optional()
+      .describe('The new owner after a transfer, or the owner of a clicked link. Erased by a purge.'),
+    externalId: z.string().optional().describe('The external ID of the link. Erased by a purge.'),
+    clicks: natural.optional().describe('The number of clicks that a `link.clicked` event stands for.'),
+    clickedAt: timestamp
+      .optional()
+      .describe('The time of the first of these clicks. All are in the same quarter hour.'),
     outcome: z.string().optional().describe('The result of a request: `ok`, or the kind of its error.'),
     target: z
       .string()
@@ -57,7 +68,10 @@ export const eventOperations = {
         .regex(/^[0-9a-f]{24}$/, 'must be a user ID')
         .optional()
         .describe('Only the events of the user with this ID, including those of their address keys.'),
-      type: z.array(eventType).optional().describe('Only events of these types.'),
+      type: z
+        .array(eventType)
+        .optional()
+        .describe('Only events of these types. Defaults to all except `link.clicked`.'),
       since: timestampMs.optional().describe('Only events at or after this time.'),
       order: z.enum(['oldest', 'newest']).default('oldest').describe('Which events come first.'),
       limit: pageLimit(1, listMaxEvents),

@@ -12,6 +12,7 @@ const url = z
   .string()
   .meta({ format: 'uri', maxLength: webhookLimits.urlMaxBytes, description: 'The receiver’s http or https URL.' });
 const types = boundedArray(eventType, 64).refine((list) => list.length > 0, 'must name at least one event type');
+const creatorId = z.string().describe('Only the events of this owner’s links are sent, such as those of team:NAME.');
 
 export const webhookResult = z
   .object({
@@ -28,6 +29,7 @@ export const webhook = z
     id,
     url,
     types: z.array(eventType),
+    creatorId: creatorId.optional(),
     status: describedEnum({
       active: 'events are being delivered',
       failing: 'the last delivery failed and will be retried',
@@ -67,7 +69,11 @@ export const webhookOperations = {
     description: `The webhook receives the events from now on. Only this response contains its secret. It requires the audit log, and a cluster can have ${webhookLimits.maxWebhooks} webhooks.`,
     headers: ['idempotencyKey'],
     body: z
-      .strictObject({ url, types: types.optional().describe('Defaults to all link events except `link.imported`.') })
+      .strictObject({
+        url,
+        types: types.optional().describe('Defaults to all link events except `link.imported`.'),
+        creatorId: creatorId.optional(),
+      })
       .meta({ id: 'NewWebhook' }),
     response: {
       status: 201,
@@ -104,7 +110,12 @@ export const webhookOperations = {
     summary: 'Change, pause or resume a webhook',
     description: 'The webhook keeps its secret and its position. A failed delivery is retried immediately.',
     body: z
-      .strictObject({ url: url.optional(), types: types.optional(), paused: z.boolean().optional() })
+      .strictObject({
+        url: url.optional(),
+        types: types.optional(),
+        creatorId: creatorId.nullable().optional().describe('The owner whose events are sent, or null for all owners.'),
+        paused: z.boolean().optional(),
+      })
       .meta({ id: 'WebhookChanges' }),
     response: { status: 200, description: 'The updated webhook.', schema: webhook },
   }),

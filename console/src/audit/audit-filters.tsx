@@ -42,7 +42,7 @@ export function AuditFilters({ params }: { readonly params: URLSearchParams }): 
   return (
     <search class="audit-filters">
       <Field label="Link" placeholder="Code or short URL" {...bound('code')} />
-      <Select label="Event" options={[['', 'All events'], ...Object.entries(eventLabels)]} {...bound('type')} />
+      <Select label="Event" options={[['', 'All except clicks'], ...Object.entries(eventLabels)]} {...bound('type')} />
       <Select<string> label="Period" options={periods} {...bound('hours')} />
       {actor && (
         <button type="button" class="chip" aria-pressed onClick={() => setParam('actor')}>

@@ -5,7 +5,7 @@ import { Fragment } from 'preact';
 import type { VNode } from 'preact';
 import { ActorName, OwnerName } from '../owners/owner-name.tsx';
 import { domainFieldLabels, fieldLabels } from '../text/field-labels.ts';
-import { capitalize, formatTime } from '../text/format.ts';
+import { capitalize, formatTime, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { requestText } from './request-text.ts';
@@ -21,6 +21,7 @@ export const eventLabels: Readonly<Record<Api.EventType, string>> = {
   'link.transferred': 'Transferred',
   'link.blocked': 'Blocked',
   'link.unblocked': 'Unblocked',
+  'link.clicked': 'Clicked',
   'session.created': 'Signed in',
   'session.failed': 'Sign-in failed',
   'user.changed': 'Person changed',
@@ -92,7 +93,7 @@ function Request({ event, outcome }: EventProps & { readonly outcome: string }):
 }
 
 function LinkChange({ event }: EventProps): VNode {
-  const { type, subject, fields, url, creatorId } = event;
+  const { type, subject, fields, url, creatorId, clicks } = event;
   const destinations = event.destinations ?? (url === undefined ? [] : [{ field: 'url', url }]);
   const changed = destinations.filter(({ field }) => fields?.includes(field.replace(/\[.*/, '')) ?? true);
   return (
@@ -101,7 +102,8 @@ function LinkChange({ event }: EventProps): VNode {
       <a href={`#/links/${subject}`}>
         <bdi>{linkName(subject)}</bdi>
       </a>
-      {creatorId !== undefined && (
+      {clicks !== undefined && <small>{plural(clicks, 'click')}</small>}
+      {creatorId !== undefined && clicks === undefined && (
         <>
           {' '}
           to <OwnerName id={creatorId} />

@@ -7,6 +7,8 @@ import type { Owner } from './use-owners.ts';
 
 interface OwnerPickerProps {
   readonly label: string;
+  /** The text of the empty value. */
+  readonly emptyText?: string;
   readonly owners: readonly Owner[];
   /** Offers a field for a creator ID that is not among `owners`. */
   readonly allowsOther: boolean;
@@ -15,11 +17,14 @@ interface OwnerPickerProps {
   readonly onChange: (creatorId: string) => void;
 }
 
-export function OwnerPicker({ label, owners, allowsOther, value, onChange }: OwnerPickerProps): VNode {
+export function OwnerPicker(props: OwnerPickerProps): VNode {
+  const { label, emptyText = 'Choose…', owners, allowsOther, value, onChange } = props;
   const [isOther, setOther] = useState(false);
+  const isListed = isOther || value === '' || owners.some((owner) => owner.value === value);
   const options: (readonly [string | null, string])[] = [
-    ['', 'Choose…'],
+    ['', emptyText],
     ...owners.map((owner) => [owner.value, owner.text] as const),
+    ...(isListed ? [] : [[value, value] as const]),
     ...(allowsOther ? [[null, 'Another creator ID…'] as const] : []),
   ];
   const choose = (choice: string | null): void => {

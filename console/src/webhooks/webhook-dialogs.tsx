@@ -3,6 +3,8 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { OwnerPicker } from '../owners/owner-picker.tsx';
+import { useOwners } from '../owners/use-owners.ts';
 import { api } from '../state/api.ts';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
@@ -20,6 +22,7 @@ interface WebhookProps extends Closable {
 
 /** Every event type, and whether a new webhook receives it. */
 const defaults: Readonly<Record<Api.EventType, boolean>> = {
+  'link.clicked': true,
   'link.created': true,
   'link.updated': true,
   'link.deleted': true,
@@ -36,16 +39,20 @@ const defaults: Readonly<Record<Api.EventType, boolean>> = {
   'admin.request': false,
 };
 const eventTypes = Object.keys(defaults) as Api.EventType[];
+const defaultTypes = eventTypes.filter((type) => defaults[type]);
 
 export function WebhookDialog({ webhook, onCreated, onClose }: WebhookProps): VNode {
   const [url, setUrl] = useState(webhook?.url ?? '');
-  const [types, setTypes] = useState(webhook?.types ?? eventTypes.filter((type) => defaults[type]));
+  const [types, setTypes] = useState(webhook?.types ?? defaultTypes);
+  const [owner, setOwner] = useState(webhook?.creatorId ?? '');
+  const owners = useOwners();
   const toggle = (type: Api.EventType): void =>
     setTypes(types.includes(type) ? types.filter((one) => one !== type) : [...types, type]);
   const run = async (): Promise<void> => {
-    const body = { url, types };
+    // The node knows which of the default types its feature level has.
+    const body = { url, ...(types !== defaultTypes && { types }), ...(owner !== '' && { creatorId: owner }) };
     if (webhook === undefined) onCreated?.((await api.createWebhook({ body })).secret);
-    else await api.updateWebhook({ id: webhook.id, body });
+    else await api.updateWebhook({ id: webhook.id, body: { ...(webhook.creatorId && { creatorId: null }), ...body } });
   };
   return (
     <Dialog
@@ -59,6 +66,14 @@ export function WebhookDialog({ webhook, onCreated, onClose }: WebhookProps): VN
         required
         value={url}
         onChange={setUrl}
+      />
+      <OwnerPicker
+        label="Links of"
+        emptyText="All owners"
+        owners={owners}
+        allowsOther
+        value={owner}
+        onChange={setOwner}
       />
       <fieldset class="choices event-types">
         <legend>Events</legend>

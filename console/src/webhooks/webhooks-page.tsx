@@ -2,6 +2,7 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { OwnerName } from '../owners/owner-name.tsx';
 import { api } from '../state/api.ts';
 import { refreshQueries, useQuery } from '../state/use-query.ts';
 import { capitalize, plural } from '../text/format.ts';
@@ -111,10 +112,15 @@ function Actions({ webhook, setDialog, setSecret }: ActionsProps): VNode {
 }
 
 const columns: Readonly<Record<string, (webhook: Api.Webhook) => VNode | string>> = {
-  Receiver: ({ id, url, types }) => (
+  Receiver: ({ id, url, types, creatorId }) => (
     <>
       <NameWithId name={url} id={id} />
       <small title={types.join('\n')}>{types.length > 1 ? plural(types.length, 'event type') : types[0]}</small>
+      {creatorId !== undefined && (
+        <small>
+          Links of <OwnerName id={creatorId} />
+        </small>
+      )}
     </>
   ),
   Status: ({ status, pauseReason }) => (

@@ -103,7 +103,7 @@ export const partialUpdates: Partial<Record<keyof Api.Methods, PartialUpdate>> =
   updateWebhook: {
     create: async (api) => {
       const { id } = await api.createWebhook({
-        body: { url: 'https://receiver.invalid/before', types: ['link.purged'] },
+        body: { url: 'https://receiver.invalid/before', types: ['link.purged'], creatorId: 'ann' },
       });
       await api.updateWebhook({ id, body: { paused: true } });
       return id;

@@ -42,6 +42,7 @@ export const invariants = {
     'an append is rejected if and only if its expected message number is already in use or its writer was replaced',
   'clicks once': 'no query counts a visit twice, however folds overlap with it and with each other',
   'clicks kept': 'every query counts the visits that were committed before it began',
+  'clicks reported': 'the click events of a link add up to its statistics',
   'counts once': 'no read of a series counts an addition twice',
   'counts converge': 'after faults heal, all nodes count every addition, unless a crash lost it before commit',
   'events once': 'a consumer of the audit log gets exactly one event for each change of a link, in order',

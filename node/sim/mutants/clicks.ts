@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that lose a fold of clicks, or repeat it.
+// Mutants that lose a fold of clicks, or repeat it or an event.
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard } from './base/profiles.ts';
 
@@ -50,5 +50,18 @@ export const clickMutants: readonly Mutant[] = [
       },
     ],
     mutation: { profile },
+  },
+  {
+    name: 'a batch of clicks that is sent again yields its events again',
+    knownFrom: 'invariant CK-I6: events are written only together with the segments of their clicks',
+    breaks: 'clicks reported',
+    source: [
+      {
+        file: 'core/statemachine/commands/clicks/append-clicks.ts',
+        from: '    if (ids.some(',
+        to: '    if (command.events && command.sequence <= decodeLastBatch(records[0]?.get())) putClickEvents(context, command.events, []);\n    if (ids.some(',
+      },
+    ],
+    mutation: { profile: (given) => ({ ...profile(given), hasEvents: true }) },
   },
 ];

@@ -7,6 +7,8 @@ import { foldPartitions } from '../../src/services/clicks/fold/fold-partitions.t
 import { newClickReader } from '../../src/services/clicks/query/click-reader.ts';
 import { periodOf } from '../../src/services/clicks/read/click-period.ts';
 import { ClickRecorder } from '../../src/services/clicks/record/click-recorder.ts';
+import { hasClickEvents } from '../../src/services/events/click-event-level.ts';
+import type { EventPage } from '../../src/services/events/events.ts';
 import { currentMap, shardOfKey } from '../../src/services/shared/find-shard.ts';
 import { linkSeries } from '../../src/services/shared/link-series.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';
@@ -34,6 +36,7 @@ const fromMs = Date.UTC(2020, 0, 1, 23, 30);
 const spanMs = 3_600_000;
 const period = periodOf({ interval: 'day' }, fromMs + spanMs);
 const times = { flushMs: 1000, maxFlushMs: 0, foldMs: 4000, keepDays: 0, maxBytes: 64 * 1024 * 1024 };
+const eventsKeepMs = 3650 * 86_400_000;
 const readAttemptsMax = 10;
 
 /**
@@ -44,10 +47,14 @@ export class ClickUsers {
   readonly #options: CounterUsersOptions;
   readonly #ledgers = new Map<string, ClickLedger>();
   readonly #processes: Process[] = [];
+  readonly #hasEvents: boolean;
+  /** The series of the links that report their clicks, by code. */
+  readonly #reporting = new Map<string, string>();
   #running = 0;
   #isStopped = false;
 
-  constructor(options: CounterUsersOptions) {
+  constructor(options: CounterUsersOptions, hasEvents: boolean) {
+    this.#hasEvents = hasEvents;
     this.#options = options;
   }
 
@@ -75,12 +82,16 @@ export class ClickUsers {
 
   /** Checks that reads through `node` count each committed visit once. Call this after the faults are healed. */
   async readThrough(node: SimNode): Promise<void> {
-    for (const ledger of this.#ledgers.values())
-      for (
-        let attempt = 1;
-        !(await callNode(this.#options, node, async (gateway) => this.#read(gateway, ledger)));
-        attempt++
-      )
+    const checks = [
+      ...[...this.#ledgers.values()].map((ledger) => async (gateway: Gateway) => this.#read(gateway, ledger)),
+      ...[...this.#reporting].map(
+        ([code, series]) =>
+          async (gateway: Gateway) =>
+            this.#checkEvents(gateway, code, series),
+      ),
+    ];
+    for (const check of checks)
+      for (let attempt = 1; !(await callNode(this.#options, node, check)); attempt++)
         if (attempt === readAttemptsMax)
           return this.#options.violations.add('liveness', `${node.name} cannot read clicks after healing`);
   }
@@ -111,7 +122,7 @@ export class ClickUsers {
     const { violations } = this.#options;
     let process = this.#processes.find((one) => one.gateway === gateway);
     if (process === undefined) {
-      const tools = { ...gateway.tools, ...times, metrics: { add() {}, set() {} } };
+      const tools = { ...gateway.tools, ...times, eventsKeepMs, metrics: { add() {}, set() {} } };
       const onError = (error: unknown): void => violations.add('responses', `a fold failed: ${String(error)}`);
       const recorder = new ClickRecorder(tools);
       const folder = new ClickFolder({ ...tools, onError });
@@ -119,7 +130,10 @@ export class ClickUsers {
     }
     const number = this.#processes.indexOf(process);
     const group = Math.floor(number / processesPerSeries);
-    const link = { code: `${random.pick(prefixes)}v${group}`, createRevision: 1, creatorId: `owner${group}` };
+    const reportClicks = this.#hasEvents && hasClickEvents(gateway.tools.shards);
+    const code = `${random.pick(prefixes)}${reportClicks ? 'r' : 'v'}${group}`;
+    const link = { code, createRevision: 1, creatorId: `owner${group}`, reportClicks };
+    if (reportClicks) this.#reporting.set(code, linkSeries(link));
     const visitor = { kind: 'person', hasReferrer: true, referrerHost: `p${number}.example` } as const;
     const { recorder } = process;
     recorder.add(link, visitor, fromMs + random.int(spanMs));
@@ -136,6 +150,25 @@ export class ClickUsers {
     const shard = shardOfKey(currentMap(tools.shards), seriesRoutingKey(series));
     const partitions = [...new Set([series, ...this.#ledgers.keys()].map(partitionOf))];
     void foldPartitions({ ...tools, keepDays: 0, pace: async () => {} }, shard, partitions).catch(asServiceError);
+  }
+
+  /** A late batch can still be committed, so the events are read before and after the total. */
+  async #checkEvents({ tools, events, deadlineMs }: Gateway, code: string, series: string): Promise<true> {
+    const reported = async (): Promise<number> => {
+      let sum = 0;
+      for (let page: EventPage | undefined; page?.more !== false;) {
+        page = await events.list({ types: ['link.clicked'], limit: 1000, cursor: page?.cursor }, { deadlineMs });
+        for (const { subject, clicks } of page.events) if (subject === code) sum += clicks?.count ?? 0;
+      }
+      return sum;
+    };
+    const before = await reported();
+    const query = { series: [series], period, filter: {}, firstDay: 0, includePrevious: false, mayBePartial: false };
+    const { clicks } = (await newClickReader(tools).sum(query, { deadlineMs })).stats;
+    const after = await reported();
+    if (clicks < before || clicks > after)
+      this.#options.violations.add('clicks reported', `${code} has ${clicks} clicks, but its events have ${after}`);
+    return true;
   }
 
   async #read({ tools, deadlineMs }: Gateway, ledger: ClickLedger): Promise<true> {

@@ -212,7 +212,7 @@ function usersOf(
   const { coverage } = cluster;
   const streams = new StreamUsers({ ...connections, coverage, newestMap, isWanted: profile.hasStreams });
   const counters = new CounterUsers({ ...connections, newestMap, isWanted: profile.hasCounters });
-  const clicks = new ClickUsers({ ...connections, newestMap, isWanted: profile.hasCounters });
+  const clicks = new ClickUsers({ ...connections, newestMap, isWanted: profile.hasCounters }, profile.hasEvents);
   const audit = new EventUsers({ ...connections, isWanted: profile.hasEvents });
   const owners = new LinkOwners({ ...connections, newestMap, isWanted: profile.hasLinkOwners });
   const purgers = new Purgers({ cluster, violations, isWanted: profile.hasSplits });

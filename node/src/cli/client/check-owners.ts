@@ -12,7 +12,7 @@ interface OwnerCheck {
   readonly kinds?: readonly OwnerKind[];
   /** Accepts an unknown creator ID, unless it resembles a known owner or has the prefix of a team or user. */
   readonly mayBeNew?: boolean;
-  /** Rejects a team or user that matches nobody and owns no link, because the command would replace a file. */
+  /** Rejects a team or user that matches nobody and owns no link, because the command would replace a file or deliver nothing. */
   readonly mustExist?: boolean;
   /** Events identify an API key by its name, not by its creator ID. */
   readonly isActor?: boolean;

@@ -28,8 +28,10 @@ export function eventCells({ event, nameOf = String }: EventRow): readonly strin
   const others = event.destinations?.filter(({ field }) => field !== 'url') ?? [];
   const details = [
     outcome,
+    event.clicks === undefined ? undefined : `clicks=${event.clicks}`,
     fields?.join(','),
     creatorId === undefined ? url : nameOf(creatorId),
+    event.externalId === undefined ? undefined : `externalId=${event.externalId}`,
     ...others.map((one) => `${one.field}=${one.url}`),
     target === undefined || target === subject ? undefined : nameOf(target),
     ...Object.entries(event.details ?? {}).map(([name, value]) => {

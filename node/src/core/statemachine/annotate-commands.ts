@@ -30,5 +30,9 @@ export function annotateCommands(given: readonly Command[], context: AnnotationC
 
 function withLongerRetention(commands: readonly Command[], extensionMs: number): readonly Command[] {
   if (extensionMs === 0) return commands;
-  return commands.map((one) => (one.type === 'appendEvent' ? { ...one, keepMs: one.keepMs + extensionMs } : one));
+  return commands.map((one) => {
+    if (one.type === 'appendEvent') return { ...one, keepMs: one.keepMs + extensionMs };
+    if (one.type !== 'appendClicks' || one.events === undefined) return one;
+    return { ...one, events: { ...one.events, keepMs: one.events.keepMs + extensionMs } };
+  });
 }

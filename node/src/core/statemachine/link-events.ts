@@ -4,6 +4,7 @@
 // rejected command or a retry changes no row and therefore yields none. A new command needs no code here, unless it
 // has its own event type.
 import { equalBytes, fromUtf8, toHex } from '@shortlink/common/bytes.ts';
+import { clickEventLevel } from '@shortlink/common/events.ts';
 import type { EventType } from '@shortlink/common/events.ts';
 import { destinationsOf } from '@shortlink/common/link-destinations.ts';
 import type { Destination } from '@shortlink/common/link-destinations.ts';
@@ -17,14 +18,17 @@ import { putEvent } from './commands/events/event-rows.ts';
 import { eventIdAt } from './commands/events/record-events.ts';
 import type { RecordEvents } from './commands/events/record-events.ts';
 import { flattenCommands } from './commands/flatten-commands.ts';
+import { findVersions } from './commands/links/history-rows.ts';
 import { isMaintenance, specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import type { CommandResult } from './results/command-result.ts';
 import { changedFields } from './rows/changed-fields.ts';
+import { ownerHash } from './rows/event-row.ts';
 import type { AuditEvent } from './rows/event-row.ts';
 import { namespaces } from './rows/keys.ts';
 import { decodeLinkRow, linkIn, revisionOf } from './rows/link-row.ts';
 import type { LinkRow } from './rows/link-row.ts';
+import type { Link } from './rows/link.ts';
 
 type ApplyCommand = (context: ApplyContext, command: Command) => CommandResult;
 
@@ -59,6 +63,7 @@ function linksOf(command: Command): readonly NamedLink[] {
   if (
     command.type === 'countVisit' ||
     command.type === 'addCounts' ||
+    command.type === 'appendClicks' ||
     command.type === 'foldClicks' ||
     isMaintenance(command)
   )
@@ -85,6 +90,8 @@ export function recordingEvents(audit: RecordEvents, apply: ApplyCommand): Apply
     reserved += links.length;
     const cold = coldLookupOf(command);
     const before = links.map(({ code }) => storedRow(context, code, cold));
+    const hasOwners = context.state.level >= clickEventLevel;
+    const removed = hasOwners ? removedLink(context, command, before[0]) : undefined;
     const result = apply(context, command);
     const rows = new NewRows(context);
     for (const [i, { code, item }] of links.entries()) {
@@ -93,11 +100,10 @@ export function recordingEvents(audit: RecordEvents, apply: ApplyCommand): Apply
       const subject = audit.codes[first + i];
       if (row === undefined || subject === undefined || (old !== undefined && equalBytes(old, row))) continue;
       const after = decodeLinkRow(subject, row);
-      const { type, revision, fields, url, creatorId } = describeChange(
-        command,
-        old && decodeLinkRow(subject, old),
-        after,
-      );
+      const oldRow = old && decodeLinkRow(subject, old);
+      const { type, revision, fields, url, creatorId } = describeChange(command, oldRow, after);
+      const oldLink = (oldRow && linkIn(oldRow)) ?? removed;
+      const link = linkIn(after) ?? oldLink;
       const { name: actor, credential, isRestricted } = actorAt(command, item) ?? {};
       const otherDestinations = audit.hasDestinations === true ? otherDestinationsOf(after, type) : undefined;
       // Webhooks do not receive imports by default, which must not let a member hide a destination from a scanner.
@@ -115,12 +121,26 @@ export function recordingEvents(audit: RecordEvents, apply: ApplyCommand): Apply
         url,
         otherDestinations,
         creatorId,
+        externalId: hasOwners && type !== 'link.purged' ? link?.externalId : undefined,
+        owners: hasOwners && link !== undefined ? ownersOf(link, oldLink) : undefined,
       };
       putEvent(rows, event, audit.keepMs);
     }
     rows.count();
     return result;
   };
+}
+
+/** A tombstone has no owner, so the commands that change one take the link from its history. */
+function removedLink(context: ApplyContext, command: Command, stored: Uint8Array | undefined): Link | undefined {
+  if (stored === undefined || (command.type !== 'purgeLink' && command.type !== 'blockLink')) return undefined;
+  return findVersions(context, command, decodeLinkRow(command.code, stored))[0]?.link;
+}
+
+/** An earlier link with the same code is another link, whose owner must not learn of this one. */
+function ownersOf(link: Link, old: Link | undefined): readonly number[] {
+  const isTransfer = old?.createRevision === link.createRevision && old.creatorId !== link.creatorId;
+  return isTransfer ? [ownerHash(link.creatorId), ownerHash(old.creatorId)] : [ownerHash(link.creatorId)];
 }
 
 /** Returns undefined for a tombstone that redirects nowhere. */

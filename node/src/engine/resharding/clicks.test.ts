@@ -12,6 +12,7 @@ import { newClickReader } from '../../services/clicks/query/click-reader.ts';
 import { periodOf } from '../../services/clicks/read/click-period.ts';
 import { recentTotals } from '../../services/clicks/read/read-series.ts';
 import { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
+import { EventService } from '../../services/events/events.ts';
 import { resetClicks } from '../../services/links/retention/reset-clicks.ts';
 import { reportStore } from '../../services/shared-reports/storage/report-records.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
@@ -30,6 +31,7 @@ const links = ['a', 'z'].flatMap((prefix, at) =>
 );
 const series = links.map(linkSeries);
 const visitMs = Date.parse('2020-01-01T12:00Z');
+const eventsKeepMs = 100 * 86_400_000;
 const report = { utmCampaign: 'sale', title: 'Sale', hash: '', issuerId: '', createdBy: 'ann', createdAtMs: 1 };
 
 async function startWithLinks(options: Parameters<typeof ReshardingCluster.start>[0]): Promise<ReshardingCluster> {
@@ -57,11 +59,18 @@ function clicksOn(cluster: ReshardingCluster, visited = links) {
     0,
   );
   const visit = async (): Promise<void> => {
-    const recorder = new ClickRecorder({ ...tools, metrics: noMetrics, flushMs: 10, maxFlushMs: 0, maxBytes: 2 ** 20 });
+    const recorder = new ClickRecorder({
+      ...tools,
+      metrics: noMetrics,
+      flushMs: 10,
+      maxFlushMs: 0,
+      maxBytes: 2 ** 20,
+      eventsKeepMs,
+    });
     for (const link of visited)
       for (const createRevision of [link.createRevision, fallbackRevision])
         recorder.add(
-          { ...link, createRevision, destinationId: 1, linkUrlId: 2 },
+          { ...link, createRevision, reportClicks: true, destinationId: 1, linkUrlId: 2 },
           { kind: 'person', hasReferrer: false },
           visitMs,
         );
@@ -85,7 +94,12 @@ function clicksOn(cluster: ReshardingCluster, visited = links) {
       found.push(...ids.filter((one) => totals.has(one)));
     return found;
   };
-  return { tools, visit, fold, clicks, inSegments };
+  const reported = async (code?: string) => {
+    const query = { types: ['link.clicked'], code, limit: 100 } as const;
+    const { events } = await chunks.atRest(new EventService(tools, eventsKeepMs).list(query, timeout));
+    return visited.map((link) => events.filter(({ subject }) => subject === link.code).length);
+  };
+  return { tools, visit, fold, clicks, inSegments, reported };
 }
 
 test('a restore keeps folded and unfolded clicks, and does not revive purged ones however old its backup is', async () => {
@@ -104,8 +118,9 @@ test('a restore keeps folded and unfolded clicks, and does not revive purged one
   const { platters } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
   const restored = await ReshardingCluster.start({ bucket: chunks.bucket, platters });
   restored.chunks.cluster.nowMs = chunks.cluster.nowMs + 40 * 86_400_000;
-  const { visit, fold, clicks, inSegments } = clicksOn(restored);
+  const { visit, fold, clicks, inSegments, reported } = clicksOn(restored);
   await visit();
+  expect(await reported(), 'events, of which the erased series gets no further one').toEqual([3, 4]);
   expect(await clicks()).toEqual([0, 0, 4, 4]);
   await fold(1);
   expect([await clicks(), await restored.chunks.atRest(inSegments(1))]).toEqual([[0, 0, 4, 4], []]);
@@ -120,7 +135,7 @@ test.each([
   async ({ config }) => {
     const cluster = await startWithLinks({ sealAfterBytes: 1, config });
     const { chunks } = cluster;
-    const { visit, fold, clicks, inSegments } = clicksOn(cluster);
+    const { visit, fold, clicks, inSegments, reported } = clicksOn(cluster);
     await visit();
     await fold(1);
     await visit();
@@ -128,6 +143,10 @@ test.each([
     await visit();
     await cluster.complete(splitAt(1, 'm'));
     expect(await clicks()).toEqual([3, 3, 3, 3]);
+    expect([await reported(), await reported(links[1]?.code)]).toEqual([
+      [3, 3],
+      [0, 3],
+    ]);
     expect(await chunks.atRest(Promise.all(cluster.ids.map(inSegments)))).toEqual([[series[0]], [series[1]]]);
 
     await visit();
@@ -137,6 +156,7 @@ test.each([
     await visit();
     await fold(cluster.ids[0]);
     expect([await clicks(), await chunks.atRest(inSegments(4))]).toEqual([[5, 5, 5, 5], []]);
+    expect(await reported()).toEqual([5, 5]);
     expect(await reportOn(cluster)).toEqual(report);
   },
 );

@@ -42,11 +42,12 @@ const controlBytes = 128;
 
 /**
  * A record consists of the create revision (f64), the lengths of four strings (u16 each), the IDs of the rule, the
- * destination and the link's URL (u32 each), and those strings: code, creator, peer address and request head. Records
- * never wrap around. Instead, the buffer has space for one extra record past the end of the ring. When a record extends
- * into that space, the next record starts at offset 0.
+ * destination and the link's URL (u32 each), the length of the external ID (u16), `reportClicks` (u8), and the strings:
+ * code, creator, external ID if clicks are reported, peer address and request head. Records never wrap around. Instead,
+ * the buffer has space for one extra record past the end of the ring. When a record extends into that space, the next
+ * record starts at offset 0.
  */
-const recordHeaderBytes = 28;
+const recordHeaderBytes = 31;
 const recordMaxBytes = 20 * 1024;
 
 export function newVisitMemory(bytes: number): SharedArrayBuffer {
@@ -94,6 +95,8 @@ export class VisitQueue {
     view.setUint32(start + 24, link.linkUrl === undefined ? 0 : ruleIdOf(link.linkUrl), true);
     let at = this.#writeText(code, start + recordHeaderBytes, start + 8);
     at = this.#writeText(link.creatorId, at, start + 10);
+    view.setUint8(start + 30, link.reportClicks === true ? 1 : 0);
+    if (link.reportClicks === true) at = this.#writeText(link.externalId ?? '', at, start + 28);
     at = aligned(this.#writeText(peerAddress, at, start + 12));
     view.setUint16(start + 14, head.end - head.start, true);
     const isWhole = head.start === 0 && head.end === head.bytes.length;
@@ -115,6 +118,7 @@ export class VisitQueue {
     let at = start + recordHeaderBytes;
     const text = (lengthAt: number, encoding: 'utf8' | 'latin1', from = at): string =>
       this.#bytes.toString(encoding, from, (at = from + this.#view.getUint16(start + lengthAt, true)));
+    const reportClicks = this.#view.getUint8(start + 30) === 1 || undefined;
     const visit = {
       createRevision: this.#view.getFloat64(start, true),
       ruleId: this.#view.getUint32(start + 16, true),
@@ -122,6 +126,8 @@ export class VisitQueue {
       linkUrlId: this.#view.getUint32(start + 24, true),
       code: text(8, 'utf8'),
       creatorId: text(10, 'utf8'),
+      reportClicks,
+      externalId: reportClicks && (text(28, 'utf8') || undefined),
       peerAddress: text(12, 'utf8'),
       head: text(14, 'latin1', aligned(at)),
     };

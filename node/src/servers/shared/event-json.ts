@@ -9,7 +9,20 @@ import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import { splitCredential } from '../../services/events/session-credential.ts';
 
 export function eventJson(event: AuditEvent): Json<typeof auditEvent> {
-  const { id, type, actor, credential, subject, target, url, otherDestinations, creatorId, outcome } = event;
+  const {
+    id,
+    type,
+    actor,
+    credential,
+    subject,
+    target,
+    url,
+    otherDestinations,
+    creatorId,
+    outcome,
+    externalId,
+    clicks,
+  } = event;
   return {
     id,
     type,
@@ -17,11 +30,14 @@ export function eventJson(event: AuditEvent): Json<typeof auditEvent> {
     actor,
     ...splitCredential(credential),
     subject,
-    revision: isLinkEvent(type) ? event.revision : undefined,
+    revision: isLinkEvent(type) && clicks === undefined ? event.revision : undefined,
     fields: event.fields.length > 0 ? event.fields : undefined,
     url,
     destinations: otherDestinations && [...destinationsOf({ url }), ...otherDestinations],
     creatorId,
+    externalId,
+    clicks: clicks?.count,
+    clickedAt: clicks && formatTimestamp(clicks.atMs),
     outcome,
     target,
     details: event.details === undefined ? undefined : (JSON.parse(event.details) as EventDetails),

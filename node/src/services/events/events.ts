@@ -3,8 +3,8 @@
 // them, and appends the events of sign-ins and administrative requests.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { listMaxEvents } from '@shortlink/common/events.ts';
-import type { EventDetails } from '@shortlink/common/events.ts';
+import { changeTypes, listMaxEvents } from '@shortlink/common/events.ts';
+import type { EventDetails, EventType } from '@shortlink/common/events.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { shorten } from '@shortlink/common/shorten.ts';
 import { isFuture, retentionNowMs } from '../../core/cluster/retention-hold.ts';
@@ -20,12 +20,14 @@ import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { ownDedup } from '../shared/idempotency-keys.ts';
 import { proposeCommand } from '../shared/propose-command.ts';
+import { requireClickEvents } from './click-event-level.ts';
 import { decodeCursor, encodeCursor, unreadRanges } from './event-cursor.ts';
 import { detailsText } from './event-details.ts';
 import { newestPosition } from './link-events.ts';
 import type { NewestEvents } from './newest-events.ts';
 import { readRound } from './read-round.ts';
 
+/** Without `types`, a query selects all events except those of clicks. */
 export interface EventQuery extends EventFilter {
   /** In its stored form. */
   readonly code?: string | undefined;
@@ -78,7 +80,7 @@ export class EventService {
     const { shards, clock } = this.#dependencies;
     const { limit, code, isNewestFirst = false } = query;
     const actor = query.actor && boundedName(query.actor, limits.tokenNameMaxBytes);
-    const types = query.types && [...new Set(query.types)];
+    const types = this.#typesOf(query);
     if (!Number.isInteger(limit) || limit < 1 || limit > listMaxEvents)
       throw new ServiceError('invalid', `limit must be between 1 and ${listMaxEvents}`, { field: 'limit' });
     const given = query.cursor === undefined ? undefined : decodeCursor(query.cursor, isNewestFirst);
@@ -142,6 +144,11 @@ export class EventService {
   /** Sets the function that receives each recorded request, whether or not its event can be stored. */
   onRecord(listener: Listener): void {
     this.#listener = listener;
+  }
+
+  #typesOf({ types = [] }: EventFilter): readonly EventType[] {
+    if (types.includes('link.clicked')) requireClickEvents(this.#dependencies.shards, 'link.clicked');
+    return types.length === 0 ? changeTypes : [...new Set(types)];
   }
 
   /** Returns the time from which an event ages. The positions after a correction of the time include its offset. */

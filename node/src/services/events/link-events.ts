@@ -3,10 +3,16 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { matchesEvent } from '../../core/statemachine/reads/event-page.ts';
-import type { EventsRead, EventsResult } from '../../core/statemachine/reads/event-page.ts';
+import { matchesEvent, rangesOf } from '../../core/statemachine/reads/event-page.ts';
+import type { EventFilter, EventsRead, EventsResult } from '../../core/statemachine/reads/event-page.ts';
 import type { RecordEntry } from '../../core/statemachine/reads/reads.ts';
-import { decodeEvent, encodeEvent, eventPosition, eventSuffix } from '../../core/statemachine/rows/event-row.ts';
+import {
+  clickIdPrefix,
+  decodeEvent,
+  encodeEvent,
+  eventPosition,
+  eventSuffix,
+} from '../../core/statemachine/rows/event-row.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { CallOptions, Consistency, Shards } from '../../ports/shards.ts';
@@ -27,7 +33,7 @@ export async function readLinkEvents(
   // the shard has before the scan. This read also waits until the read lease holders know of that event.
   const newest = await newestPosition(shards, shardOfCode(currentMap(shards), code), options);
   let found: { readonly event: AuditEvent; readonly position: Uint8Array }[] = [];
-  for await (const records of eventRecords(shards, 'recordRange', code, options)) {
+  for await (const records of eventRecords(shards, 'recordRange', { ...operation, code }, options)) {
     for (const { value } of records) {
       const event = decodeEvent(value);
       const position = eventPosition(event);
@@ -63,7 +69,8 @@ export async function newestPosition(
 const recordsPerProposal = 50;
 
 /**
- * Erases the destinations and creator ID from a link's events up to `untilRevision`. Returns whether any event had them.
+ * Erases the destinations, creator ID and external ID from a link's events up to `untilRevision`, and deletes the events
+ * of its clicks. Returns whether anything was erased.
  * @throws ServiceError
  */
 export async function redactEvents(
@@ -75,13 +82,15 @@ export async function redactEvents(
   const { shards } = dependencies;
   let hasRedacted = false;
   // Expired records are included, because a correction of the time can bring them back.
-  for await (const records of eventRecords(shards, 'storedRecords', code, options)) {
+  for await (const records of eventRecords(shards, 'storedRecords', { code }, options)) {
     const commands = records.flatMap(({ value: stored, expiresAtMs }) => {
       const event = decodeEvent(stored);
-      if ((event.url ?? event.otherDestinations ?? event.creatorId) === undefined || event.revision > untilRevision)
-        return [];
+      const { url, otherDestinations, creatorId, externalId, ...kept } = event;
+      const isClick = event.type === 'link.clicked';
+      const isClean = !isClick && (url ?? otherDestinations ?? creatorId ?? externalId) === undefined;
+      if (isClean || event.revision > untilRevision) return [];
       const key = eventSuffix(code, event.id);
-      const value = encodeEvent({ ...event, url: undefined, otherDestinations: undefined, creatorId: undefined });
+      const value = isClick ? undefined : encodeEvent(kept);
       // An expired record matches no revision. The check can be omitted, because only redaction changes an event.
       return [
         { type: 'writeRecord', dedup: ownDedup(dependencies), key, value, expiresAtMs, ifRevision: undefined } as const,
@@ -100,11 +109,12 @@ export async function redactEvents(
 async function* eventRecords(
   shards: Shards,
   type: 'recordRange' | 'storedRecords',
-  code: string,
+  { code, ...filter }: EventFilter & { readonly code: string },
   options: CallOptions,
 ): AsyncGenerator<readonly RecordEntry[]> {
-  const lt = recordSuffix('event', `${code}\u0001`);
-  for (let gte = eventSuffix(code, ''); ;) {
+  const { changes, clicks } = rangesOf(filter);
+  const lt = clicks ? recordSuffix('event', `${code}\u0001`) : eventSuffix(code, clickIdPrefix);
+  for (let gte = eventSuffix(code, changes ? '' : clickIdPrefix); ;) {
     const operations = [{ type, gte, lt } as const];
     const [page] = await retryMoved(async () =>
       shards.read(shardOfCode(currentMap(shards), code), operations, { ...options, consistency: 'linearizable' }),

@@ -5,6 +5,7 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { HttpSender, OutboundRequest } from '../../ports/http-sender.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
+import { person, recordVisits } from '../clicks/testing/click-cluster.ts';
 import { newLinksService } from '../links/links.ts';
 import type { LinksService } from '../links/links.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
@@ -381,4 +382,70 @@ test('a retry that was scheduled under a fast clock does not wait for its future
   shards.nowMs -= dayMs;
   await startNode().poll();
   expect(sent()).toEqual(['link.created a']);
+});
+
+test('a webhook of one owner receives the events of that owner’s links, including their arrival, departure and purge', async () => {
+  const { id } = await webhooks.create({ url, creatorId: 'ann' }, options);
+  for (const [code, creatorId] of Object.entries({ a: 'ann', b: 'bob', c: 'bob', d: 'ann' }))
+    await links.create({ code, url, creatorId }, options);
+  await links.transfer('b', 'ann', options);
+  await links.transfer('d', 'bob', options);
+  await click('a', 'c');
+  for (const code of ['a', 'c', 'd']) await links.delete(code, options);
+  for (const code of ['a', 'c']) await links.purge(code, options);
+  const node = startNode();
+  await node.poll();
+  const changes = ['created a', 'created d', 'transferred b', 'transferred d', 'deleted a', 'purged a'];
+  expect(sent()).toEqual(changes.map((change) => `link.${change}`));
+
+  await click('a2', 'c2');
+  await node.poll();
+  expect(sent()).toEqual(['link.clicked a2']);
+  await webhooks.update(id, { creatorId: null }, options);
+  await click('c2');
+  await node.poll();
+  expect(sent()).toEqual(['link.clicked c2']);
+});
+
+/** Commits one click on each link. Those that start with `a` belong to ann. */
+async function click(...codes: readonly string[]): Promise<void> {
+  const visits = codes.map((code) => ({
+    link: { code, createRevision: 1, creatorId: code.startsWith('a') ? 'ann' : 'bob', reportClicks: true },
+    visitor: person,
+    atMs: shards.nowMs,
+  }));
+  await recordVisits({ ...tools, eventsKeepMs: shards.eventsKeepMs }, visits);
+}
+
+test('the clicks of different links are sent concurrently, and each link’s events stay in order', async () => {
+  await newWebhook();
+  await click(...Array.from({ length: 26 }, (_, i) => `a${i}`));
+  await create('b');
+  await click('b');
+  await click('b');
+  const waiting: ((status: number) => void)[] = [];
+  respond = async () => new Promise((resolve) => void waiting.push(resolve));
+  await startNode().poll();
+  const groups = [];
+  while (waiting.length > 0) {
+    groups.push(waiting.length);
+    for (const resolve of waiting.splice(0)) resolve(204);
+    await settle();
+  }
+  expect(groups).toEqual([25, 1, 1, 1, 1]);
+  expect(sent().slice(26)).toEqual(['link.created b', 'link.clicked b', 'link.clicked b']);
+});
+
+test('if some concurrent requests fail, only those are repeated, and one at a time while they fail', async () => {
+  await newWebhook();
+  await click('a1', 'a2', 'a3', 'a4');
+  respond = ({ body = '' }) => (/"a[13]"/.test(body) ? 500 : 204);
+  const node = startNode();
+  await node.poll();
+  expect(sent()).toHaveLength(4);
+  await node.poll(1000);
+  expect(sent()).toHaveLength(1);
+  respond = () => 204;
+  await node.poll(2000);
+  expect(sent().toSorted()).toEqual(['link.clicked a1', 'link.clicked a3']);
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Delivers events to webhooks, on the leader of the meta group. A timer reads the webhooks and starts an independent
 // task for each, so a slow receiver delays no other. A task reads the page of events after its stored cursor, sends
-// them one by one, and stores its progress by compare-and-set. All state is in that record, so a new leader continues
+// them in order, and stores its progress by compare-and-set. All state is in that record, so a new leader continues
 // from it and repeats only what was sent since the last write. A former leader stops at its next write.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
@@ -12,7 +12,7 @@ import { readWithin } from '../../ports/deadline.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { NewestEvents } from '../events/newest-events.ts';
 import { ledGroups, localReplicas } from '../shared/leader-jobs.ts';
-import { attemptTimeoutMs, readBacklog, sendMessage } from './webhook-messages.ts';
+import { attemptTimeoutMs, concurrentMessages, readBacklog, sendMessage } from './webhook-messages.ts';
 import type { Backlog, WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, backoffOf, isSuccess } from './webhook-records.ts';
 import type { Attempt, Backoff, Progress, Webhook } from './webhook-records.ts';
@@ -182,12 +182,23 @@ export class WebhookDeliverer {
     // next gap gets its own `events.missed`.
     const endMs = missed ? Infinity : clock.monotonicMs() + checkpointMs;
     let progress: Progress = { ...before, delivered, backoff: backoffOf(webhook, before) };
-    for (const [i, message] of messages.entries()) {
-      if (i > 0 && (clock.monotonicMs() >= endMs || !this.#isCurrent(webhook))) return progress;
-      const { attempt: lastAttempt, retryAfterMs } = await sendMessage(this.#tools, webhook, message, attemptTimeoutMs);
-      if (!isSuccess(lastAttempt))
-        return { ...progress, lastAttempt, backoff: nextBackoff(webhook, progress.backoff, lastAttempt, retryAfterMs) };
-      progress = { cursor: before.cursor, delivered: [...progress.delivered, message.id], lastAttempt };
+    for (let rest = messages; rest.length > 0;) {
+      if (rest !== messages && (clock.monotonicMs() >= endMs || !this.#isCurrent(webhook))) return progress;
+      // A failing receiver gets only one request per retry.
+      const group = progress.backoff === undefined ? concurrentMessages(rest) : rest.slice(0, 1);
+      rest = rest.slice(group.length);
+      const results = await Promise.all(
+        group.map(async (one) => ({ id: one.id, ...(await sendMessage(this.#tools, webhook, one, attemptTimeoutMs)) })),
+      );
+      const accepted = results.filter(({ attempt }) => isSuccess(attempt)).map(({ id }) => id);
+      const failed = results.find(({ attempt }) => !isSuccess(attempt));
+      progress = {
+        cursor: before.cursor,
+        delivered: [...progress.delivered, ...accepted],
+        lastAttempt: (failed ?? results.at(-1))?.attempt,
+        backoff: failed && nextBackoff(webhook, progress.backoff, failed.attempt, failed.retryAfterMs),
+      };
+      if (failed !== undefined) return progress;
     }
     return { cursor, delivered: [], lastAttempt: progress.lastAttempt };
   }

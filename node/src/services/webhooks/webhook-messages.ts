@@ -2,6 +2,8 @@
 // Turns events into signed requests, as specified by Standard Webhooks (https://www.standardwebhooks.com).
 import { toBase64 } from '@exodus/bytes/base64.js';
 import { fromHex, utf8 } from '@shortlink/common/bytes.ts';
+import { webhookLimits } from '@shortlink/common/webhooks.ts';
+import { ownerHash } from '../../core/statemachine/rows/event-row.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import type { HttpSender } from '../../ports/http-sender.ts';
 import type { CallOptions } from '../../ports/shards.ts';
@@ -24,6 +26,8 @@ export interface Message {
   readonly type: string;
   readonly timeMs: number;
   readonly data: object;
+  /** The code of the link, if the event is about its clicks. */
+  readonly clickedCode?: string | undefined;
 }
 
 export interface Backlog extends Pick<EventPage, 'cursor' | 'more' | 'missed'> {
@@ -40,18 +44,20 @@ const pageEvents = 100;
 /** @throws ServiceError */
 export async function readBacklog(
   tools: WebhookTools & Pick<EventQuery, 'newest'>,
-  { id: webhookId, types }: Webhook,
+  { id: webhookId, types, creatorId }: Webhook,
   progress: Progress,
   options: CallOptions,
 ): Promise<Backlog> {
+  const owner = creatorId === undefined ? undefined : ownerHash(creatorId);
+  const matches = ({ owners = [] }: AuditEvent): boolean => owner === undefined || owners.includes(owner);
   const page = await tools.events.list(
-    { cursor: progress.cursor, types, limit: pageEvents, newest: tools.newest },
+    { cursor: progress.cursor, types, matches, limit: pageEvents, newest: tools.newest },
     options,
   );
   const nowMs = tools.clock.nowMs();
   const all: Message[] = page.events.map((event) => {
-    const { id, type, timeMs } = event;
-    return { id, type, timeMs, data: tools.eventJson(event) };
+    const { id, type, timeMs, subject, clicks } = event;
+    return { id, type, timeMs, data: tools.eventJson(event), clickedCode: clicks && subject };
   });
   if (page.missed) {
     const id = newId(tools, utf8(webhookId + progress.cursor));
@@ -61,6 +67,19 @@ export async function readBacklog(
   const delivered = progress.delivered.filter((id) => all.some((message) => message.id === id));
   const lagMs = nowMs - Math.min(nowMs, ...messages.map(({ timeMs }) => timeMs));
   return { messages, delivered, lagMs, cursor: page.cursor, more: page.more, missed: page.missed };
+}
+
+/**
+ * Returns the first messages that can be sent at the same time: one change, or the clicks of different links. Clicks are
+ * far more frequent than changes, and their order matters only for each link.
+ */
+export function concurrentMessages(messages: readonly Message[]): readonly Message[] {
+  const codes = new Set<string>();
+  for (const { clickedCode } of messages.slice(0, webhookLimits.concurrentClicks)) {
+    if (clickedCode === undefined || codes.has(clickedCode)) break;
+    codes.add(clickedCode);
+  }
+  return messages.slice(0, Math.max(1, codes.size));
 }
 
 /** Each attempt has a new timestamp and signature, because receivers reject old ones. */

@@ -35,6 +35,8 @@ export interface Webhook {
   readonly id: string;
   readonly url: string;
   readonly types: readonly EventType[];
+  /** If set, only the events of this owner's links are sent. */
+  readonly creatorId?: string | undefined;
   /** The signing key, in hexadecimal. */
   readonly key: string;
   readonly createdAtMs: number;
@@ -71,6 +73,7 @@ const isWebhook = hasFields<Webhook>({
   id: isText,
   url: isText,
   types: isListOf(isOneOf(...eventTypes)),
+  creatorId: isOptional(isText),
   key: isText,
   createdAtMs: isCount,
   createdBy: isText,

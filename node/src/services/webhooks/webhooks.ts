@@ -2,13 +2,15 @@
 // Creates, lists, changes, tests, rotates and deletes webhooks. `WebhookDeliverer` sends their events.
 import { toHex } from '@shortlink/common/bytes.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
-import { eventTypes } from '@shortlink/common/events.ts';
+import { eventTypes, isLinkEvent } from '@shortlink/common/events.ts';
 import type { EventType } from '@shortlink/common/events.ts';
 import { defaultWebhookTypes, webhookLimits } from '@shortlink/common/webhooks.ts';
 import type { PauseReason } from '@shortlink/common/webhooks.ts';
 import { remainingMs, shortened } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
+import { hasClickEvents, requireClickEvents } from '../events/click-event-level.ts';
 import { checkUrl } from '../links/fields/allowed-urls.ts';
+import { checkCreatorId } from '../links/fields/link-fields.ts';
 import { newId } from '../people/secrets.ts';
 import type { MutationOptions, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
@@ -20,15 +22,21 @@ import type { Attempt, Webhook } from './webhook-records.ts';
 interface NewWebhook {
   readonly url: string;
   readonly types?: readonly EventType[] | undefined;
+  readonly creatorId?: string | undefined;
 }
 
 interface WebhookChanges {
   readonly url?: string | undefined;
   readonly types?: readonly EventType[] | undefined;
+  /** Null selects the events of all owners. */
+  readonly creatorId?: string | null | undefined;
   readonly paused?: boolean | undefined;
 }
 
-export interface WebhookStatus extends Pick<Webhook, 'id' | 'url' | 'types' | 'createdAtMs' | 'createdBy'> {
+export interface WebhookStatus extends Pick<
+  Webhook,
+  'id' | 'url' | 'types' | 'creatorId' | 'createdAtMs' | 'createdBy'
+> {
   /** The names of those who created it, chose its current URL, or received its current secret. */
   readonly authors: readonly string[];
   readonly pauseReason?: PauseReason | undefined;
@@ -68,10 +76,14 @@ export class Webhooks {
     const { actor, idempotencyKey } = options;
     const createdBy = actor?.name ?? '';
     const seed = idempotencyKey === undefined ? undefined : clientKey(idempotencyKey, createdBy);
+    const defaults = defaultWebhookTypes.filter(
+      (type) => type !== 'link.clicked' || hasClickEvents(this.#tools.shards),
+    );
     const created: Webhook = {
       id: newId(this.#tools, seed),
       url: checkReceiver(request.url),
-      types: distinct(request.types ?? defaultWebhookTypes),
+      types: distinct(request.types ?? defaults),
+      creatorId: request.creatorId,
       key: toHex(this.#tools.random.bytes(keyBytes)),
       createdAtMs: Math.floor(this.#tools.clock.nowMs()),
       createdBy,
@@ -80,6 +92,7 @@ export class Webhooks {
     };
     if (!this.isEnabled)
       throw new ServiceError('preconditionFailed', 'webhooks require events; set events.keepDays on all nodes');
+    this.#checkSelection(created);
     // Reject a create early, so that it leaves no progress record behind.
     withWebhook(await this.#records.list(options), created);
     await this.#startProgress(created.id, { deadlineMs: options.deadlineMs, actor });
@@ -95,15 +108,21 @@ export class Webhooks {
     return this.#status(find(await this.#records.list(options), id), options);
   }
 
-  async update(id: string, { url, types, paused }: WebhookChanges, options: WriteOptions): Promise<WebhookStatus> {
-    if (url === undefined && types === undefined && paused === undefined)
-      throw new ServiceError('invalid', 'nothing to change; specify url, types or paused');
+  async update(
+    id: string,
+    { url, types, creatorId, paused }: WebhookChanges,
+    options: WriteOptions,
+  ): Promise<WebhookStatus> {
+    if (url === undefined && types === undefined && creatorId === undefined && paused === undefined)
+      throw new ServiceError('invalid', 'nothing to change; specify url, types, creatorId or paused');
     const changes: Partial<Webhook> = {
       ...(url !== undefined && { url: checkReceiver(url) }),
       ...(types !== undefined && { types: distinct(types) }),
+      ...(creatorId !== undefined && { creatorId: creatorId ?? undefined }),
       ...(paused !== undefined && { paused: paused ? 'manual' : undefined, rebuilds: this.#records.rebuilds() }),
     };
     const webhook = await this.#replace(id, options, (old) => {
+      this.#checkSelection({ ...old, ...changes });
       const isRepointed = changes.url !== undefined && changes.url !== old.url;
       const urlChangedBy = isRepointed ? options.actor?.name : old.urlChangedBy;
       return { ...old, ...changes, urlChangedBy, version: old.version + 1 };
@@ -159,6 +178,17 @@ export class Webhooks {
     return lastTest;
   }
 
+  #checkSelection({ types, creatorId }: Webhook): void {
+    if (types.includes('link.clicked')) requireClickEvents(this.#tools.shards, 'link.clicked');
+    if (creatorId === undefined) return;
+    checkCreatorId(creatorId);
+    requireClickEvents(this.#tools.shards, 'creatorId');
+    const other = types.find((type) => !isLinkEvent(type));
+    if (other === undefined) return;
+    const message = `a webhook with an owner receives only the events of links; remove ${other} or the owner`;
+    throw new ServiceError('invalid', message, { field: 'types' });
+  }
+
   async #startProgress(id: string, options: WriteOptions): Promise<void> {
     const cursor = await this.#tools.events.latestCursor(options);
     try {
@@ -172,7 +202,7 @@ export class Webhooks {
   /** Leaves out what an unavailable shard holds, so that webhooks can be managed during an outage. */
   async #status(webhook: Webhook, options: CallOptions): Promise<WebhookStatus> {
     const { deadlineMs } = this.#optional(options);
-    const { id, url, types, createdAtMs, createdBy, lastTest } = webhook;
+    const { id, url, types, creatorId, createdAtMs, createdBy, lastTest } = webhook;
     const record = await unlessUnavailable(this.#records.progress.get(id, { deadlineMs, consistency: 'linearizable' }));
     const progress = record?.value;
     const backlog = progress && (await unlessUnavailable(readBacklog(this.#tools, webhook, progress, { deadlineMs })));
@@ -185,6 +215,7 @@ export class Webhooks {
       id,
       url,
       types,
+      creatorId,
       createdAtMs,
       createdBy,
       authors: [createdBy, webhook.urlChangedBy, webhook.rotatedBy].filter((name) => name !== undefined),
@@ -230,7 +261,10 @@ function withWebhook(webhooks: readonly Webhook[], created: Webhook): readonly W
     if (webhooks.length < webhookLimits.maxWebhooks) return [...webhooks, created];
     throw new ServiceError('conflict', `a cluster can have ${webhookLimits.maxWebhooks} webhooks; delete one first`);
   }
-  const isSame = earlier.url === created.url && earlier.types.join() === created.types.join();
+  const isSame =
+    earlier.url === created.url &&
+    earlier.creatorId === created.creatorId &&
+    earlier.types.join() === created.types.join();
   if (isSame && created.createdAtMs - earlier.createdAtMs < retryWindowMs) return webhooks;
   throw new ServiceError('idempotencyMismatch', `this idempotency key already created webhook ${earlier.id}`);
 }

@@ -20,6 +20,7 @@ import { remainingMs } from '../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { MissRecorder } from '../../services/attention/record/miss-recorder.ts';
+import { dayMs } from '../../services/click-storage/click-series.ts';
 import { ClickFolder } from '../../services/clicks/fold/click-folder.ts';
 import { ClickIndex } from '../../services/clicks/index/click-index.ts';
 import { newClickReader } from '../../services/clicks/query/click-reader.ts';
@@ -106,7 +107,8 @@ root.run(async () => {
   const classifier = new VisitorClassifier(geolocator);
   await new Promise((resolve) => engine.onMap(resolve));
   const tools = { shards, clock: systemClock, timers: systemTimers, random: new SystemRandom() };
-  const recorder = new ClickRecorder({ ...tools, metrics, ...config.counters, ...config.clicks });
+  const eventsKeepMs = config.events.keepDays * dayMs;
+  const recorder = new ClickRecorder({ ...tools, metrics, eventsKeepMs, ...config.counters, ...config.clicks });
   const misses = new MissRecorder({ ...tools, sha256, metrics, ...config.counters, ...config.clicks });
   const onError = (error: unknown): void => logger.error({ err: error }, 'failed to process click statistics');
   serveCalls(withinMemory(newClickReader(tools, openIndex(shards))), portChannel(root.data.queries), soon, {

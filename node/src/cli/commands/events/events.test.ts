@@ -56,7 +56,7 @@ it('works for an auditor, and shows every destination', async () => {
 });
 
 it('names the valid types if one is unknown', async () => {
-  expect((await runCli(['events', '--type', 'link.clicked'])).err).toContain('is not one of link.created, ');
+  expect((await runCli(['events', '--type', 'link.opened'])).err).toContain('is not one of link.created, ');
 });
 
 it('warns if changes are not audited', async () => {

@@ -47,7 +47,7 @@ export const eventsCommand = command({
       maxItems: eventTypes.length,
       unit: 'TYPE',
       check: (type) => (eventTypes.some((one) => one === type) ? undefined : `not one of ${eventTypes.join(', ')}`),
-      help: 'Only events of these types, such as link.deleted.',
+      help: 'Only events of these types, such as link.deleted. Defaults to all except link.clicked.',
     },
     since: {
       kind: 'string',

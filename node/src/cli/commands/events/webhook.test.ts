@@ -2,7 +2,8 @@
 // Tests the webhook commands together with the webhook HTTP API.
 import type { CreatedWebhook } from '@shortlink/client/api.gen.ts';
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
-import { eventTypes } from '@shortlink/common/events.ts';
+import { eventTypes, isLinkEvent } from '@shortlink/common/events.ts';
+import { limits } from '@shortlink/common/limits.ts';
 import { webhookLimits } from '@shortlink/common/webhooks.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { loopbackSender, startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
@@ -74,7 +75,11 @@ test(
   { tags: ['slow'] },
   async () => {
     const { webhooks } = await start();
-    const largest = { url: `${url}?`.padEnd(webhookLimits.urlMaxBytes, '\\'), types: eventTypes };
+    const largest = {
+      url: `${url}?`.padEnd(webhookLimits.urlMaxBytes, '\\'),
+      types: eventTypes.filter(isLinkEvent),
+      creatorId: '"'.repeat(limits.creatorIdMaxBytes),
+    };
     const options = { deadlineMs: Infinity, actor: { name: 'n'.repeat(64) } };
     const results = await Promise.allSettled(Array.from({ length: 21 }, async () => webhooks.create(largest, options)));
     expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { kind: 'conflict' } }]);
@@ -94,9 +99,11 @@ test.each([
   ['create receiver.invalid', 'must be an absolute URL'],
   ['create ftp://receiver.invalid/', 'scheme ftp'],
   ['create https://ann:secret@receiver.invalid/', 'user name or password'],
-  [`create ${url} --type link.clicked`, 'not one of link.created'],
+  [`create ${url} --type link.opened`, 'not one of link.created'],
   ['pause 12', '16 hexadecimal digits'],
-  ['update 0123456789abcdef', 'specify --url or --type'],
+  ['update 0123456789abcdef', 'specify --url, --type'],
+  ['update 0123456789abcdef --creator-id ann --all-owners', 'not both'],
+  [`create ${url} --creator-id ann --type admin.request`, 'remove admin.request or the owner'],
 ])('rejects `webhook %s`', async (line, message) => {
   const { run } = await start();
   expect(await run(line)).toMatchObject({ exitCode: exitCodes.usage.code, err: expect.stringContaining(message) });

@@ -7,6 +7,7 @@ import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { eventTypes } from '@shortlink/common/events.ts';
 import { webhookLimits } from '@shortlink/common/webhooks.ts';
 import { clientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -22,16 +23,26 @@ const typeFlag = {
     eventTypes.some((type) => type === text) ? undefined : `not one of ${eventTypes.join(', ')}`,
 } as const;
 
+const ownerFlag = {
+  kind: 'string',
+  verbatim: true,
+  unit: 'ID',
+  help: 'Only the events of this owner’s links, such as team:NAME.',
+} as const;
+
 const create = command({
   path: ['webhook', 'create'],
   summary: 'Create a webhook and print its secret once',
   args: [{ name: 'url', help: 'the receiver, which gets a POST request for each event' }],
   flags: {
     type: { ...typeFlag, help: 'Event types to send. Defaults to all link events except link.imported.' },
+    'creator-id': ownerFlag,
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
-    const created = await clientOf(apiOf(flags)).createWebhook({ body: { url: args.url, types: typesOf(flags) } });
+    const body = { url: args.url, types: typesOf(flags), creatorId: flags['creator-id'] };
+    await checkOwners(apiOf(flags), io, [body.creatorId], { mustExist: true });
+    const created = await clientOf(apiOf(flags)).createWebhook({ body });
     printResult(io, flags.output, created, () => secretText(created));
   },
 });
@@ -46,11 +57,11 @@ const list = command({
     if (!result.enabled) io.err('shortlink: warning: nothing is delivered, because events.keepDays is 0');
     printResult(io, flags.output, result, () =>
       renderTable(
-        ['id', 'url', 'status', 'lag', 'last attempt', 'last result', 'created by'],
+        ['id', 'url', 'owner', 'status', 'lag', 'last attempt', 'last result', 'created by'],
         result.webhooks.map((webhook) => {
-          const { id, url, lastResult, createdBy } = webhook;
+          const { id, url, creatorId, lastResult, createdBy } = webhook;
           const lag = webhook.partial === true ? 'unknown' : `${webhook.lagSeconds}s`;
-          return cells(id, url, statusText(webhook), lag, lastResult?.time, lastResult?.message, createdBy);
+          return cells(id, url, creatorId, statusText(webhook), lag, lastResult?.time, lastResult?.message, createdBy);
         }),
       ),
     );
@@ -73,16 +84,23 @@ const test = command({
 
 const update = command({
   path: ['webhook', 'update'],
-  summary: 'Change the URL or event types of a webhook',
+  summary: 'Change the URL, event types or owner of a webhook',
   args: [idArgument],
   flags: {
     url: { kind: 'string', unit: 'URL', help: 'The new receiver.' },
     type: { ...typeFlag, help: 'Event types to send instead of the current ones.' },
+    'creator-id': ownerFlag,
+    'all-owners': { kind: 'bool', default: false, help: 'Send the events of all owners again.' },
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
-    const body = { url: flags.url, types: typesOf(flags) };
-    if ((body.url ?? body.types) === undefined) throw new CliError('usage', 'specify --url or --type');
+    const owner = flags['creator-id'];
+    if (owner !== undefined && flags['all-owners'])
+      throw new CliError('usage', 'specify either --creator-id or --all-owners, not both');
+    const body = { url: flags.url, types: typesOf(flags), creatorId: flags['all-owners'] ? null : owner };
+    if (Object.values(body).every((value) => value === undefined))
+      throw new CliError('usage', 'specify --url, --type, --creator-id or --all-owners');
+    await checkOwners(apiOf(flags), io, [owner], { mustExist: true });
     const webhook = await clientOf(apiOf(flags)).updateWebhook({ id: args.id.trim(), body });
     printResult(io, flags.output, webhook, () => renderPairs(pairsOf(webhook)));
   },
@@ -159,5 +177,6 @@ function secretText(webhook: CreatedWebhook): string {
 }
 
 function pairsOf(webhook: Webhook): Record<string, string> {
-  return { id: webhook.id, url: webhook.url, types: webhook.types.join(', '), status: statusText(webhook) };
+  const { id, url, types, creatorId: owner } = webhook;
+  return { id, url, types: types.join(', '), ...(owner !== undefined && { owner }), status: statusText(webhook) };
 }

@@ -14,6 +14,8 @@ import type { HotTier } from '../state/generations.ts';
 import type { ChangedPoint } from './change-log.ts';
 import { existingLinksOf, isLinkChange, ownersNamedBy } from './link-owners.ts';
 
+const recordCommands = new Set<Command['type']>(['addCounts', 'appendClicks', 'foldClicks', 'recordEvents']);
+
 /**
  * Returns the commands of the log entries that follow index `after` and precede the first entry passed to `add`.
  * Returns undefined if they are no longer available.
@@ -52,7 +54,7 @@ export class ChangedPoints {
       // whole response.
       if (command.type === 'freeRows') continue;
       // Skip commands that change only records, because computing their hundreds of keys would slow down every watch.
-      if (command.type === 'addCounts' || command.type === 'foldClicks' || command.type === 'recordEvents') continue;
+      if (recordCommands.has(command.type)) continue;
       for (const point of specOf(command).rows(command)) {
         // Records are internal and cannot be watched.
         if (point.namespace === namespaces.record) continue;

@@ -30,6 +30,14 @@ export interface EventsResult {
 
 export const noEvents: EventsResult = { kind: 'events', events: [], first: undefined, last: undefined, more: false };
 
+/** Returns which of the two ranges of stored events a filter needs. */
+export function rangesOf({ types = [] }: EventFilter): { readonly changes: boolean; readonly clicks: boolean } {
+  return {
+    changes: types.length === 0 || types.some((type) => type !== 'link.clicked'),
+    clicks: types.length === 0 || types.includes('link.clicked'),
+  };
+}
+
 export function matchesEvent({ actor, types = [] }: EventFilter, event: AuditEvent): boolean {
   return (actor === undefined || event.actor === actor) && (types.length === 0 || types.includes(event.type));
 }

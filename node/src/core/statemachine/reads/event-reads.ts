@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the read of a page of a shard's events, in the order of their positions (`eventPosition`).
-import { compareBytes } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
 import { eventTypes } from '@shortlink/common/events.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { decodeEvent, encodeEvent } from '../rows/event-row.ts';
+import { clickIndexPrefix, decodeEvent, encodeEvent } from '../rows/event-row.ts';
 import { getUint64, namespaces } from '../rows/keys.ts';
 import { decodeRecordRow, unexpired } from '../rows/record-row.ts';
 import {
@@ -16,10 +16,13 @@ import {
   writeList,
   writeOptional,
 } from '../rows/wire-fields.ts';
-import { matchesEvent, noEvents } from './event-page.ts';
+import { mergePages } from '../state/generations.ts';
+import type { HotPage, HotScan } from '../state/generations.ts';
+import { matchesEvent, noEvents, rangesOf } from './event-page.ts';
 import type { EventsRead, EventsResult } from './event-page.ts';
 import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import { scanRows } from './tiers.ts';
+import type { Tiers } from './tiers.ts';
 
 export const eventsRead: ReadSpec<EventsRead> = {
   number: 70,
@@ -43,23 +46,46 @@ export const eventsRead: ReadSpec<EventsRead> = {
     const { gte, lt, reverse } = operation;
     if (lt !== undefined && compareBytes(gte, lt) >= 0) return noEvents;
     const size = { limit: Math.min(operation.limit, limits.rangePageMaxRows), maxBytes: limits.rangePageMaxBytes };
-    const page = scanRows(tiers, namespaces.eventByTime, { gte, lt, reverse, ...size });
+    const scan = { gte, lt, reverse, ...size };
+    const { changes, clicks } = rangesOf(operation);
+    const pages = [changes && scanChanges(tiers, scan), clicks && scanClicks(tiers, scan)];
+    const page = mergePages(
+      pages.filter((one) => one !== false),
+      scan,
+    );
     // Entries may be applied during the scan. Their events are left for the next read: they may not be released yet,
     // and some of them may be in a generation that this read does not know.
-    const rows = page.rows.filter(({ key }) => getUint64(key, 8) <= state.revision);
+    const isApplied = ({ key }: HotPage['rows'][number]): boolean => getUint64(key, 8) <= state.revision;
+    const rows = page.rows.filter(isApplied);
     const events = rows.flatMap(({ value }) => {
       const record = unexpired(decodeRecordRow(value), state.heldAtMs ?? state.timeMs);
       return record === undefined ? [] : [decodeEvent(record.value)];
     });
+    const last = (reverse ? page.rows : rows).at(-1)?.key;
+    // A reader that has caught up also passes the other range, so that it gets no old events if it selects more types.
+    const passes = !reverse && !page.more && rows.length === page.rows.length && changes !== clicks;
+    const rest = { ...size, gte, lt, reverse: true, limit: 1 };
+    const other = passes ? (changes ? scanClicks : scanChanges)(tiers, rest).rows.find(isApplied)?.key : undefined;
     return {
       kind: 'events',
       events: events.filter((event) => matchesEvent(operation, event)),
       first: rows[0]?.key,
-      last: (reverse ? page.rows : rows).at(-1)?.key,
+      last: other !== undefined && (last === undefined || compareBytes(last, other) < 0) ? other : last,
       more: page.more && (reverse || rows.length === page.rows.length),
     };
   },
 };
+
+function scanChanges(tiers: Tiers, scan: HotScan): HotPage {
+  return scanRows(tiers, namespaces.eventByTime, { ...scan, lt: scan.lt ?? clickIndexPrefix });
+}
+
+/** The bounds of `scan` and the keys of the result are positions. */
+function scanClicks(tiers: Tiers, scan: HotScan): HotPage {
+  const range = { gte: concatBytes(clickIndexPrefix, scan.gte), lt: scan.lt && concatBytes(clickIndexPrefix, scan.lt) };
+  const { rows, more } = scanRows(tiers, namespaces.eventByTime, { ...scan, ...range });
+  return { rows: rows.map(({ key, value }) => ({ key: key.subarray(clickIndexPrefix.length), value })), more };
+}
 
 export const eventsResult: ResultSpec<EventsResult> = {
   number: 70,

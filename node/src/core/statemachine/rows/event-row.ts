@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the events of the audit log (docs/spec/row-format.md). An event is an expiring record with the routing key of
 // its link. An index holds a copy of each event in time order, so that reading a page is one sequential scan.
+// The events of clicks follow all others, both among a link's records and in the index, so that other reads skip them.
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { newBytes } from '@shortlink/common/bytes.ts';
+import { concatBytes, newBytes } from '@shortlink/common/bytes.ts';
 import { eventTypes, isLinkEvent } from '@shortlink/common/events.ts';
 import type { EventType } from '@shortlink/common/events.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { Destination } from '@shortlink/common/link-destinations.ts';
+import { hashOfText } from './click-records.ts';
 import { setUint64 } from './keys.ts';
 import { recordSuffix } from './record-row.ts';
 import { readList, readName, readOptional, writeList, writeOptional } from './wire-fields.ts';
@@ -28,7 +30,7 @@ export interface AuditEvent {
   readonly fields: readonly string[];
   /** The link's URL after the change. A purge erases it. */
   readonly url?: string | undefined;
-  /** The link's new creator ID, if it changed. A purge erases it. */
+  /** The link's new creator ID if it changed, or its creator ID at a click. A purge erases it. */
   readonly creatorId?: string | undefined;
   /** The result of a request: `ok` or an error kind. */
   readonly outcome?: string | undefined;
@@ -40,6 +42,32 @@ export interface AuditEvent {
   readonly details?: string | undefined;
   /** The link's destinations other than `url`, after the change. Undefined if they are unknown. A purge erases them. */
   readonly otherDestinations?: readonly Destination[] | undefined;
+  /** The link's external ID. A purge erases it. */
+  readonly externalId?: string | undefined;
+  /** The `ownerHash` of the link's owner, and for a transfer also that of its former owner. */
+  readonly owners?: readonly number[] | undefined;
+  readonly clicks?: ReportedClicks | undefined;
+}
+
+export interface ReportedClicks {
+  readonly count: number;
+  /** The time of the first click, on the clock of the node that redirected it. */
+  readonly atMs: number;
+}
+
+/** Events keep a hash of their owner, because a purge erases creator IDs, and the owner's webhooks must learn of it. */
+export function ownerHash(creatorId: string): number {
+  const high = hashOfText(creatorId);
+  return high * 2 ** 21 + (hashOfText(`${high} ${creatorId}`) >>> 11);
+}
+
+/** Starts the ID of every click event. Other IDs start with a hexadecimal digit. */
+export const clickIdPrefix = 'v';
+/** Precedes the position in the index key of a click event. A position starts with a zero byte. */
+export const clickIndexPrefix: Uint8Array = Uint8Array.of(1);
+
+export function eventIndexKey(event: AuditEvent): Uint8Array {
+  return event.type === 'link.clicked' ? concatBytes(clickIndexPrefix, eventPosition(event)) : eventPosition(event);
 }
 
 /** Returns a message if `id` cannot identify an event. */
@@ -60,7 +88,7 @@ const tieBytes = 8;
 export const eventPositionBytes = 16 + tieBytes;
 
 /**
- * Returns the event's key in the index: time (8), revision (8) and the end of the ID (8), which orders events of
+ * Returns the event's place in the log: time (8), revision (8) and the end of the ID (8), which orders events of
  * different shards. A new event always sorts after the earlier events of its key range, even after a split or merge.
  */
 export function eventPosition(event: Pick<AuditEvent, 'timeMs' | 'offsetMs' | 'revision' | 'id'>): Uint8Array {
@@ -72,19 +100,26 @@ export function eventPosition(event: Pick<AuditEvent, 'timeMs' | 'offsetMs' | 'r
   return position;
 }
 
-/** An absent text is stored as an empty one. The fields from `credential` on are omitted if all of them are absent. */
+/**
+ * An absent text is stored as an empty one. The fields from `credential` on are omitted if all of them are absent, and
+ * those from `externalId` on if `owners` is absent.
+ */
 export function encodeEvent(event: AuditEvent): Uint8Array {
   const { actor = '', url = '', creatorId = '', outcome = '' } = event;
   const writer = new ByteWriter().uint8(eventTypes.indexOf(event.type)).varint(event.timeMs).varint(event.revision);
   writer.text(event.id).text(actor).text(event.subject).text(url).text(creatorId).text(outcome);
   writeList(writer, event.fields, (_, field) => writer.text(field));
-  const { credential, target, details, otherDestinations, offsetMs } = event;
-  if ((credential ?? target ?? details ?? otherDestinations ?? offsetMs) === undefined) return writer.finish();
+  const { credential, target, details, otherDestinations, offsetMs, externalId = '', owners, clicks } = event;
+  if ((credential ?? target ?? details ?? otherDestinations ?? offsetMs ?? owners) === undefined)
+    return writer.finish();
   for (const text of [credential, target, details]) writer.text(text ?? '');
   writeOptional(writer, otherDestinations, (list) =>
     writeList(writer, list, (_, one) => writer.text(one.field).text(one.url)),
   );
-  if (offsetMs !== undefined) writer.varint(offsetMs);
+  if ((offsetMs ?? owners) !== undefined) writer.varint(offsetMs ?? 0);
+  if (owners === undefined) return writer.finish();
+  writeList(writer.text(externalId), owners, (_, owner) => writer.varint(owner));
+  writeOptional(writer, clicks, ({ count, atMs }) => writer.varint(count).varint(atMs));
   return writer.finish();
 }
 
@@ -114,6 +149,14 @@ export function decodeEvent(bytes: Uint8Array): AuditEvent {
     ),
     offsetMs: reader.remaining === 0 ? undefined : reader.varint(),
   };
+  if (reader.remaining === 0) return extended;
+  const owned = {
+    ...extended,
+    offsetMs: extended.offsetMs || undefined,
+    externalId: reader.text() || undefined,
+    owners: readList(reader, () => reader.varint()),
+    clicks: readOptional(reader, () => ({ count: reader.varint(), atMs: reader.varint() })),
+  };
   reader.end();
-  return extended;
+  return owned;
 }

@@ -3,7 +3,7 @@
 // and a restore uses the same definitions to rebuild the indexes.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { decodeEvent, eventPosition } from './event-row.ts';
+import { decodeEvent, eventIndexKey } from './event-row.ts';
 import { encodeIndexRow, indexTombstone } from './index-row.ts';
 import {
   creationPosition,
@@ -117,7 +117,7 @@ export const recordIndexes: readonly IndexSpec<RecordRow & { readonly suffix: Ui
     namespace: namespaces.eventByTime,
     entryOf: (record) =>
       record.suffix[0] === recordKinds.event
-        ? { key: eventPosition(decodeEvent(record.value)), value: encodeRecordRow(record) }
+        ? { key: eventIndexKey(decodeEvent(record.value)), value: encodeRecordRow(record) }
         : undefined,
     tombstone: recordTombstone,
     isRewritten: true,

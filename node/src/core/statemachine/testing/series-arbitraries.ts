@@ -42,6 +42,20 @@ const fold = fc.record({
 const dedup = fc.record({ key: bytes(16), fingerprint: bytes(8) });
 const coldLookups = few(orUndefined(fc.record({ version: fc.nat(), prior: orUndefined(bytes(5)) })));
 
+const clickReports = fc.record({
+  keepMs: fc.integer({ min: 1 }),
+  reports: few(
+    fc.record({
+      id: fc.stringMatching(/^v[0-9a-f]{20}$/),
+      series,
+      creatorId: name,
+      externalId: orUndefined(name),
+      count: fc.nat(),
+      atMs: fc.nat(),
+    }),
+  ),
+});
+
 export const seriesCommand: fc.Arbitrary<Command> = fc.oneof(
   fc.record({
     type: fc.constant('addCounts'),
@@ -52,15 +66,22 @@ export const seriesCommand: fc.Arbitrary<Command> = fc.oneof(
     coldLookups,
   }),
   fc.record({ type: fc.constant('addCountsOnce'), dedup, delta, coldLookups }),
-  fc.record({
-    type: fc.constant('appendClicks'),
-    writer: name,
-    sequence: fc.integer({ min: 1 }),
-    earlier: few(fc.record({ writer: name, sequence: fc.integer({ min: 1 }) })),
-    slotMs: fc.nat(),
-    segments: fc.array(fc.record({ partition: fc.nat(63), value: bytes(5) }), { maxLength: 1 }),
-    coldLookups,
-  }),
+  fc
+    .record({
+      type: fc.constant('appendClicks'),
+      writer: name,
+      sequence: fc.integer({ min: 1 }),
+      earlier: few(fc.record({ writer: name, sequence: fc.integer({ min: 1 }) })),
+      slotMs: fc.nat(),
+      segments: fc.array(fc.record({ partition: fc.nat(63), value: bytes(5) }), { maxLength: 1 }),
+      coldLookups,
+    })
+    .chain((command) =>
+      fc.oneof(
+        fc.constant(command),
+        clickReports.map((events) => ({ ...command, events })),
+      ),
+    ),
   fc.record({ type: fc.constant('appendClicksOnce'), dedup, slotMs: fc.nat(), series, value: bytes(5), coldLookups }),
   fc.record({ type: fc.constant('foldClicks'), folds: few(fold), coldLookups }),
   fc.record({

@@ -45,8 +45,8 @@ function webhookTarget(id: string): string {
 }
 
 /** The path and query of a receiver's URL are often its secret. */
-function webhookDetails({ url, types, pauseReason }: WebhookStatus): EventDetails {
-  return { receiver: new URL(url).origin, types, paused: pauseReason !== undefined };
+function webhookDetails({ url, types, creatorId, pauseReason }: WebhookStatus): EventDetails {
+  return { receiver: new URL(url).origin, types, creatorId, paused: pauseReason !== undefined };
 }
 
 export function webhookJson(found: WebhookStatus): Json<typeof webhook> {
@@ -56,6 +56,7 @@ export function webhookJson(found: WebhookStatus): Json<typeof webhook> {
     id,
     url,
     types,
+    creatorId: found.creatorId,
     status: pauseReason === undefined ? running : 'paused',
     pauseReason,
     lagSeconds: Math.ceil((lagMs ?? 0) / 1000),

@@ -83,6 +83,8 @@ export const bodyOwners: {
   transferLink: (body) => [...field(body, 'creatorId', 'grant'), ...field(body, 'ifCreatorId', 'exact')],
   createSharedReport: (body) => field(body, 'creatorId', 'filter'),
   updateSharedReport: (body) => field(body, 'creatorId', 'grant'),
+  createWebhook: (body) => field(body, 'creatorId', 'grant'),
+  updateWebhook: (body) => field(body, 'creatorId', 'grant'),
   createApiKey: (body) => [...field(body, 'creatorId', 'key'), ...grantOwners(body.grants)],
   putDomain: ({ creators }) => items(creators),
   setTeam: ({ members }) => items(members),

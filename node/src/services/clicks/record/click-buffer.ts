@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Buffers visits and commits them as segments, exactly once. A batch becomes one segment for each partition in it.
+// Buffers visits and commits them as segments, exactly once. A batch becomes one segment for each partition in it,
+// and one event for each link that reports its clicks.
 import { assert } from '@shortlink/common/assert.ts';
+import { toHex } from '@shortlink/common/bytes.ts';
+import type { ClickReport } from '../../../core/statemachine/commands/clicks/click-reports.ts';
 import type { BatchId } from '../../../core/statemachine/commands/series/add-counts.ts';
+import { commandMaxRows } from '../../../core/statemachine/commands/series/series-rows.ts';
 import { addCell } from '../../../core/statemachine/rows/click-cells.ts';
 import type { Cells } from '../../../core/statemachine/rows/click-cells.ts';
 import { entriesPerSeriesMax } from '../../../core/statemachine/rows/click-position.ts';
 import { encodeSegment, partitionOf } from '../../../core/statemachine/rows/click-records.ts';
+import { clickIdPrefix } from '../../../core/statemachine/rows/event-row.ts';
 import { seriesIdProblem } from '../../../core/statemachine/rows/series-row.ts';
-import { bounded, countOfCells } from '../../click-storage/combinations.ts';
+import { bounded, countOfCells, quarterMs } from '../../click-storage/combinations.ts';
 import { BatchBuffer } from '../../series/batch-buffer.ts';
 import type { BufferOptions } from '../../series/batch-buffer.ts';
 import type { Addition, PendingItem } from '../../series/shard-queue.ts';
@@ -16,6 +21,13 @@ export interface ClickAddition extends Addition {
   readonly quarter: number;
   /** Visits by combination. */
   readonly counts: ReadonlyMap<string, number>;
+  /** The visits among them that need an event. */
+  readonly report?: Omit<ClickReport, 'id' | 'series'> | undefined;
+}
+
+export interface ClickBufferOptions extends BufferOptions {
+  /** The retention of events. Without one, no clicks are reported. */
+  readonly eventsKeepMs?: number | undefined;
 }
 
 export type ClickBuffer = BatchBuffer<ClickAddition, PendingClicks>;
@@ -24,6 +36,8 @@ export type ClickBuffer = BatchBuffer<ClickAddition, PendingClicks>;
 const itemBytes = 800;
 const cellBytes = 150;
 const unboundedCellsMax = 16_000;
+/** An event needs a cold lookup, and a command can have fewer of those than entries. */
+const rowsPerReport = Math.ceil(entriesPerSeriesMax / commandMaxRows);
 
 /** The uncommitted visits of one series in one UTC hour. */
 class PendingClicks implements PendingItem<ClickAddition> {
@@ -33,21 +47,36 @@ class PendingClicks implements PendingItem<ClickAddition> {
   sentAs: readonly BatchId[] = [];
   count = 0;
   bytes = itemBytes;
-  readonly rows = 1;
   cells: Cells = new Map();
+  report: ClickReport | undefined;
   readonly #hour: number;
+  readonly #options: ClickBufferOptions;
 
-  constructor({ series, quarter }: ClickAddition) {
+  constructor({ series, quarter }: ClickAddition, options: ClickBufferOptions) {
+    this.#options = options;
     this.series = series;
     this.partition = partitionOf(series);
     this.#hour = Math.floor(quarter / 4);
   }
 
-  accepts({ quarter }: ClickAddition): boolean {
-    return Math.floor(quarter / 4) === this.#hour;
+  get rows(): number {
+    return this.report === undefined ? 1 : rowsPerReport;
   }
 
-  add({ quarter, counts, count = 1 }: ClickAddition): void {
+  accepts({ quarter, report }: ClickAddition): boolean {
+    if (report === undefined || this.report === undefined) return Math.floor(quarter / 4) === this.#hour;
+    const { creatorId, externalId, atMs } = this.report;
+    return (
+      Math.floor(atMs / quarterMs) === quarter && creatorId === report.creatorId && externalId === report.externalId
+    );
+  }
+
+  add({ series, quarter, counts, count = 1, report }: ClickAddition): void {
+    const { eventsKeepMs = 0, random } = this.#options;
+    if (report !== undefined && eventsKeepMs > 0) {
+      const earlier = this.report ?? { ...report, id: clickIdPrefix + toHex(random.bytes(10)), series, count: 0 };
+      this.report = { ...earlier, count: earlier.count + report.count };
+    }
     this.count += count;
     for (const [combination, visits] of counts) addCell(this.cells, quarter, combination, visits);
     if (countOfCells(this.cells) > unboundedCellsMax) this.cells = bounded(this.cells);
@@ -55,12 +84,17 @@ class PendingClicks implements PendingItem<ClickAddition> {
   }
 }
 
-export function newClickBuffer(options: BufferOptions): ClickBuffer {
+export function newClickBuffer(options: ClickBufferOptions): ClickBuffer {
+  const { eventsKeepMs: keepMs = 0 } = options;
+  const eventsOf = (items: readonly PendingClicks[]) => {
+    const reports = items.flatMap(({ report }) => report ?? []);
+    return reports.length === 0 ? undefined : { keepMs, reports };
+  };
   return new BatchBuffer(options, {
     batchMax: { rows: entriesPerSeriesMax, bytes: 2 * 1024 * 1024 },
     check: ({ series }: ClickAddition) =>
       assert(seriesIdProblem(series) === undefined, 'a click series has a valid ID'),
-    newItem: (addition: ClickAddition) => new PendingClicks(addition),
+    newItem: (addition: ClickAddition) => new PendingClicks(addition, options),
     // A large flush needs several batches. In this order, it still writes about one segment per partition.
     order: (a, b) => a.partition - b.partition,
     commandOf: (id, earlier, items) => ({
@@ -72,6 +106,7 @@ export function newClickBuffer(options: BufferOptions): ClickBuffer {
         partition,
         value: encodeSegment(group.map(({ series, cells }) => ({ series, cells: bounded(cells) }))),
       })),
+      events: eventsOf(items),
       coldLookups: [],
     }),
   });

@@ -4,12 +4,12 @@ import { fallbackRevision } from '../../click-storage/click-series.ts';
 import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
 import type { Visitor } from '../../visitors/visitors.ts';
 import { newClickBuffer } from './click-buffer.ts';
-import type { ClickBuffer } from './click-buffer.ts';
+import type { ClickBuffer, ClickBufferOptions } from './click-buffer.ts';
 import { CombinationTally } from './combination-tally.ts';
 import type { FallbackOptions } from './fallback-visits.ts';
 import { FallbackVisits } from './fallback-visits.ts';
 
-interface RecorderOptions extends FallbackOptions {
+interface RecorderOptions extends FallbackOptions, Pick<ClickBufferOptions, 'eventsKeepMs'> {
   readonly flushMs: number;
   readonly maxFlushMs: number;
   readonly maxBytes: number;

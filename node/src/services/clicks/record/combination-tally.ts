@@ -22,6 +22,8 @@ interface Tallied extends CountedLink {
   /** Visits by destination, and by the combination without it. */
   readonly counts: Map<DestinationKey, Map<string, number>>;
   visits: number;
+  /** The visits by people, if the link reports them, and the time of the first. */
+  clicks: { count: number; readonly atMs: number } | undefined;
 }
 
 /** If each cell counts as this many bytes, a full tally fits into a buffer that still holds part of the previous one. */
@@ -60,6 +62,10 @@ export class CombinationTally {
     const before = counts.get(combination) ?? 0;
     counts.set(combination, before + 1);
     tallied.visits++;
+    if (link.reportClicks === true && visitor.kind === 'person') {
+      tallied.clicks ??= { count: 0, atMs: Math.floor(atMs) };
+      tallied.clicks.count++;
+    }
     if (before === 0 && ++this.#cells * bufferBytesPerCell >= this.#options.maxBytes) this.drain();
   }
 
@@ -69,9 +75,11 @@ export class CombinationTally {
     this.#cancelTimer?.();
     const { buffer } = this.#options;
     const quarter = this.#quarter;
-    const accepted = this.#links.filter((link) =>
-      buffer.add({ series: linkSeries(link), quarter, counts: countsWithDestinations(link), count: link.visits }),
-    );
+    const accepted = this.#links.filter((link) => {
+      const { creatorId, externalId, clicks, visits: count } = link;
+      const report = clicks && { creatorId, externalId, ...clicks };
+      return buffer.add({ series: linkSeries(link), quarter, counts: countsWithDestinations(link), count, report });
+    });
     const summarize = (creatorId: string | undefined, links: readonly Tallied[]): void => {
       const counts = new Map<string, number>();
       for (const link of links)
@@ -88,13 +96,14 @@ export class CombinationTally {
     buffer.flush();
   }
 
-  /** A code that was reused, transferred or reset meanwhile gets a second entry. */
+  /** A code that was reused, transferred, reset or given another external ID meanwhile gets a second entry. */
   #tallied(counted: CountedLink): Tallied {
-    const { code, creatorId } = counted;
+    const { code, creatorId, externalId } = counted;
     const createRevision = seriesRevision(counted);
     const known = this.#byCode.get(code);
-    if (known?.createRevision === createRevision && known.creatorId === creatorId) return known;
-    const link = { code, createRevision, creatorId, counts: new Map(), visits: 0 };
+    if (known?.createRevision === createRevision && known.creatorId === creatorId && known.externalId === externalId)
+      return known;
+    const link = { code, createRevision, creatorId, externalId, counts: new Map(), visits: 0, clicks: undefined };
     this.#byCode.set(code, link);
     this.#links.push(link);
     return link;

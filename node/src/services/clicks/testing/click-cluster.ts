@@ -34,7 +34,10 @@ interface TestVisit extends VisitTarget {
   readonly atMs: number;
 }
 
-export async function recordVisits(tools: ServiceDependencies, visits: readonly TestVisit[]): Promise<void> {
+export async function recordVisits(
+  tools: ServiceDependencies & { readonly eventsKeepMs?: number },
+  visits: readonly TestVisit[],
+): Promise<void> {
   const settings = { metrics: noMetrics, flushMs: 2000, maxFlushMs: 0, maxBytes: 2 ** 26 };
   const recorder = new ClickRecorder({ ...settings, timers: new ManualClock(), ...tools });
   for (const { visitor, atMs, ruleId, destinationId, linkUrlId, ...visit } of visits)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores segments of visits exactly once, without reading any series. `appendClicks` carries a numbered batch from one
-// process, like `addCounts`. `appendClicksOnce` carries one series of an import, with an idempotency key.
+// Stores segments of visits exactly once. `appendClicks` carries a numbered batch from one process, like `addCounts`, and
+// reads only the series that have events. `appendClicksOnce` carries one series of an import, with an idempotency key.
 import { defined } from '@shortlink/common/assert.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { seriesEndMs } from '@shortlink/common/series.ts';
@@ -16,6 +16,7 @@ import {
   decodeLastBatch,
   countWriterKey,
   encodeLastBatch,
+  seriesHeadKey,
   seriesIdProblem,
   seriesRoutingKey,
 } from '../../rows/series-row.ts';
@@ -31,6 +32,14 @@ import { batchIdProblem, readBatchId, writeBatchId, writerTtlMs } from '../serie
 import type { BatchId } from '../series/add-counts.ts';
 import { coldCheckOfFirst, openRecords, recordRows } from '../series/series-rows.ts';
 import type { ColdLookups, OpenRecord } from '../series/series-rows.ts';
+import {
+  clickEventKey,
+  clickReportsProblem,
+  putClickEvents,
+  readClickReports,
+  writeClickReports,
+} from './click-reports.ts';
+import type { ClickReports } from './click-reports.ts';
 
 interface Segment {
   readonly partition: number;
@@ -47,6 +56,8 @@ export interface AppendClicks extends BatchId, Segments {
   readonly type: 'appendClicks';
   /** See `AddCounts.earlier`. */
   readonly earlier: readonly BatchId[];
+  /** Absent in the basic form of the command. */
+  readonly events?: ClickReports | undefined;
   readonly coldLookups: ColdLookups;
 }
 
@@ -79,23 +90,35 @@ export const appendClicks: CommandSpec<AppendClicks> = {
     segments: readList(reader, () => ({ partition: reader.varint(), value: reader.bytes() })),
     coldLookups: readList(reader, readColdLookup),
   }),
+  extension: {
+    isUsed: ({ events }) => events !== undefined,
+    write: (writer, { events }) => writeClickReports(writer, defined(events, 'events of the extended form')),
+    read: (reader, command) => ({ ...command, events: readClickReports(reader) }),
+  },
   problem: (command) =>
     [command, ...command.earlier].map(batchIdProblem).find((problem) => problem !== undefined) ??
-    segmentsProblem(command),
-  rows: (command) => recordRows([...keysToRead(command), ...keysOf(command, nameOfBatch(command))]),
+    segmentsProblem(command) ??
+    (command.events && clickReportsProblem(command.events)),
+  rows: (command) =>
+    recordRows([
+      ...keysToRead(command),
+      ...keysOf(command, nameOfBatch(command)),
+      ...(command.events?.reports.map(clickEventKey) ?? []),
+    ]),
   // The sender has grouped the series by shard, and a shard's range never changes.
   links: undefined,
   adds: () => 'counts',
   routingKeys: () => [],
   coldCheck: coldCheckOfFirst((command) => keysToRead(command).length),
   apply(context, command) {
-    const [floor, ...writers] = openRecords(context, keysToRead(command), command.coldLookups) ?? [];
+    const [floor, ...records] = openRecords(context, keysToRead(command), command.coldLookups) ?? [];
     if (floor === undefined) return { kind: 'lookAgain' };
     const ids = [command, ...command.earlier];
-    if (ids.some(({ sequence }, i) => sequence <= decodeLastBatch(writers[i]?.get()))) return { kind: 'nothing' };
+    if (ids.some(({ sequence }, i) => sequence <= decodeLastBatch(records[i]?.get()))) return { kind: 'nothing' };
     putSegments(context, floor, command, nameOfBatch(command));
     const expiresAtMs = context.state.timeMs + writerTtlMs;
-    defined(writers[0], 'record of the writer').put(encodeLastBatch(command.sequence), expiresAtMs);
+    defined(records[0], 'record of the writer').put(encodeLastBatch(command.sequence), expiresAtMs);
+    if (command.events !== undefined) putClickEvents(context, command.events, records.slice(ids.length));
     return { kind: 'nothing' };
   },
 };
@@ -145,7 +168,9 @@ function nameOfBatch({ writer, sequence }: BatchId): string {
 }
 
 function keysToRead(command: AppendClicks): Uint8Array[] {
-  return [floorKey, ...[command, ...command.earlier].map(({ writer }) => countWriterKey(writer))];
+  const writers = [command, ...command.earlier].map(({ writer }) => countWriterKey(writer));
+  const heads = command.events?.reports.map(({ series }) => seriesHeadKey(series)) ?? [];
+  return [floorKey, ...writers, ...heads];
 }
 
 function keysOf({ slotMs, segments }: Segments, name: string): Uint8Array[] {

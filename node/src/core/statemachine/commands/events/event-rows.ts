@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { encodeEvent, eventPosition, eventRoutingKey, eventSuffix } from '../../rows/event-row.ts';
+import { encodeEvent, eventIndexKey, eventRoutingKey, eventSuffix } from '../../rows/event-row.ts';
 import type { AuditEvent } from '../../rows/event-row.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { encodeRecordRow } from '../../rows/record-row.ts';
@@ -10,7 +10,7 @@ export function putEvent(rows: NewRows, event: AuditEvent, keepMs: number): void
   const { revision, timeMs, id } = event;
   const row = encodeRecordRow({ value: encodeEvent(event), revision, expiresAtMs: timeMs + keepMs });
   rows.put(namespaces.record, eventSuffix(eventRoutingKey(event), id), row);
-  rows.put(namespaces.eventByTime, eventPosition(event), row);
+  rows.put(namespaces.eventByTime, eventIndexKey(event), row);
 }
 
 /** Far above the limit of `events.keepDays`, because a correction of the time can extend the retention. */
