@@ -16,6 +16,7 @@ import { benchBackup } from './workloads/backup.ts';
 import { benchCaches } from './workloads/caches.ts';
 import { benchChunk } from './workloads/chunk.ts';
 import { benchClickCpu } from './workloads/click-cpu.ts';
+import { benchClickEvents } from './workloads/click-events.ts';
 import { benchClickStorage } from './workloads/click-storage.ts';
 import { benchClicks } from './workloads/clicks.ts';
 import { benchCosts } from './workloads/costs.ts';
@@ -120,6 +121,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     'event-reads': async () => benchEventReads({ ...sized, nodes: flags.nodes }, processes),
     'event-size': async () => benchEventSize({ ...sized, nodes: 1 }, processes),
     'click-cpu': async () => benchClickCpu(),
+    'click-events': async () => benchClickEvents({ ...sized, nodes: flags.nodes }, processes),
     'click-storage': async () => benchClickStorage(flags.links),
     clicks: async () => benchClicks(sized, processes),
     analytics: async () => analytics({ ...served, scale: flags['scale-percent'] / 100 }, processes),

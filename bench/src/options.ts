@@ -26,6 +26,7 @@ export const workloads = [
   'clicks',
   'analytics',
   'click-cpu',
+  'click-events',
   'click-storage',
   'events',
   'event-reads',
@@ -103,7 +104,7 @@ const flags = {
     default: 1_000_000,
     min: 1000,
     max: 100_000_000_000,
-    help: 'Total number of links (workloads: everyday, shorteners, release, chunk, clicks, click-storage, load, scale, size, search, attention, deletions, import, split, event-reads, event-size).',
+    help: 'Total number of links (workloads: everyday, shorteners, release, chunk, clicks, click-events, click-storage, load, scale, size, search, attention, deletions, import, split, event-reads, event-size).',
   },
   loaded: {
     kind: 'string',
@@ -146,7 +147,7 @@ const flags = {
     default: 3,
     min: 1,
     max: 7,
-    help: 'Number of nodes (workloads: release, deletions, import, split, events, event-reads).',
+    help: 'Number of nodes (workloads: release, deletions, import, split, events, event-reads, click-events).',
   },
   'round-trip': {
     kind: 'durationMs',

@@ -129,7 +129,7 @@ async function cacheLookups({ nodes }: TestCluster): Promise<{ readonly misses: 
  * Sends creates to the nodes in round-robin order. Each create reuses an idle connection, or opens a new connection if
  * none is idle.
  */
-async function openCreates({ nodes, pids }: TestCluster): Promise<Session> {
+export async function openCreates({ nodes, pids }: TestCluster): Promise<Session> {
   const pools = await Promise.all(
     nodes.map(async (node, i) => ({
       session: await httpCreateTarget({ nodes: [node], pids }, seed + 1 + i, { hasKeys: true }).open(),
