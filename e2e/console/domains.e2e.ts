@@ -108,7 +108,8 @@ test('the console asks before a domain takes a retired host', async () => {
 });
 
 test('a host with an umlaut is shown as people write it, also on a phone after a rename', async () => {
-  await site.api.putDomain({ domain: 'bäckerei.example', body: {} });
+  await site.api.putDomain({ domain: 'bakery.example', body: {} });
+  await site.api.renameDomain({ domain: 'bakery.example', body: { primaryHost: 'bäckerei.example' } });
   const page = await site.open('/domains', { viewport: { width: 375, height: 800 } });
   await choose(page, 'Actions for bäckerei.example', 'Rename');
   await field(page, 'New host').fill('brötchen.example');

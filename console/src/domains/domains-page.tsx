@@ -100,7 +100,7 @@ function Actions({ domain, setDialog }: ActionsProps): VNode {
     setDialog(<SiteDialog {...props} part={part} stored={await api.getDomainSite({ domain: name })} />);
   return (
     <div class="actions">
-      <Button label={`Edit ${primaryHost}`} onClick={() => setDialog(<DomainDialog {...props} />)}>
+      <Button label={`Edit ${toUnicode(primaryHost)}`} onClick={() => setDialog(<DomainDialog {...props} />)}>
         Edit
       </Button>
       <Menu
