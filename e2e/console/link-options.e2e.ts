@@ -4,8 +4,9 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import { userAgents } from '../harness/user-agents.ts';
 import { adminToken, useSite } from './testing/site.ts';
-import { choose, expectAccessible, expectText, field, navigate, press, signIn } from './testing/steps.ts';
+import { capture, choose, expectAccessible, expectText, field, navigate, press, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true });
 const url = 'https://example.com/';
@@ -102,6 +103,36 @@ test('a visitor confirms a one-time link in the browser', async () => {
   await press(page, 'Continue');
   await page.waitForURL(destination);
   expect(await site.visit('mailed')).toBe(410);
+});
+
+test('a social card is previewed without loading its image, and a person who is mistaken for a fetcher arrives', async () => {
+  await using web = await destinationSite();
+  const destination = `http://127.0.0.1:${(web.address() as AddressInfo).port}/`;
+  const requested: unknown[] = [];
+  web.on('request', (request) => requested.push(request.url));
+  await site.api.createLink({ body: { url: destination, code: 'card' } });
+  const page = await site.open('/links/card?tab=settings');
+  await signIn(page, adminToken);
+  await page.getByText('Social card').click();
+  await field(page, 'Card title').fill('Spring menu');
+  await field(page, 'Card description').fill('Twelve new dishes, from the first of March.');
+  await field(page, 'Card image URL').fill('menu.png');
+  await press(page, 'Save changes');
+  await expectText(page, '“Card image URL” must be an HTTP or HTTPS URL');
+  await field(page, 'Card image URL').fill(`${destination}menu.png`);
+  const preview = page.getByRole('figure', { name: 'Card preview' });
+  await preview.getByText('Spring menu').waitFor();
+  expect(await preview.getByRole('link').getAttribute('href')).toBe(`${destination}menu.png`);
+  await press(page, 'Save changes');
+  await capture(page, 'social-card', 'Saved /card');
+
+  const visitor = await (await site.open('/', { userAgent: userAgents.slack })).context().newPage();
+  await visitor.goto(`${site.cluster.node(0).redirect}/card`);
+  expect(await visitor.locator('meta[property="og:title"]').getAttribute('content')).toBe('Spring menu');
+  await expectAccessible(visitor);
+  expect(requested).toEqual([]);
+  await visitor.getByRole('link', { name: 'Continue' }).click();
+  await visitor.waitForURL(destination);
 });
 
 test('a visitor enters a password in the browser', async () => {

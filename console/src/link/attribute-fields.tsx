@@ -4,10 +4,12 @@ import type { PublicAttributeName } from '@shortlink/client/link-attributes.gen.
 import type { VNode } from 'preact';
 import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
+import { cardFieldNames } from './card-fields.tsx';
 
-const furtherNames = publicAttributeNames.filter((name) => name !== 'title' && name !== 'tags');
+const ownControls: readonly PublicAttributeName[] = ['title', 'tags', ...cardFieldNames];
+const furtherNames = publicAttributeNames.filter((name) => !ownControls.includes(name));
 
-/** Shows the descriptive attributes other than the title and the tags, which have their own controls. */
+/** Shows the descriptive attributes other than the title, the tags and the card, which have their own controls. */
 export function AttributeFields({ bind }: { readonly bind: (name: PublicAttributeName) => FieldProps }): VNode {
   return (
     <>

@@ -9,6 +9,8 @@ import { DateTimeField } from '../ui/date-time-field.tsx';
 import { Disclosure } from '../ui/disclosure.tsx';
 import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
+import { CardFields } from './card-fields.tsx';
+import type { CardField } from './card-fields.tsx';
 import type { OptionField } from './draft.ts';
 import { PasswordField } from './password-field.tsx';
 import { PathFields } from './path-fields.tsx';
@@ -18,7 +20,7 @@ import { VariantFields } from './variant-fields.tsx';
 import { variantsOf } from './variants.ts';
 
 interface OptionProps {
-  readonly bind: (name: OptionField | 'url' | 'utm') => FieldProps;
+  readonly bind: (name: OptionField | CardField | 'url' | 'utm') => FieldProps;
   /** The full code, or a placeholder for a generated one. */
   readonly code: string;
   /** The stored link, unless the form creates one. */
@@ -36,6 +38,7 @@ export function OptionFields(props: OptionProps): VNode {
         <VariantFields bind={bind} canEnd={link !== undefined && variantsOf(link).length > 0} />
       </RuleFields>
       <AccessFields {...props} />
+      <CardFields bind={bind} code={code} />
       <PathFields bind={bind} code={code}>
         <BooleanOption {...bind('forwardPath')} hint={booleanOptions.forwardPath.description} />
       </PathFields>

@@ -7,6 +7,7 @@
 import { unescape } from 'node:querystring';
 import { joinCode } from '@shortlink/common/domains.ts';
 import { parseLinkUrl } from '@shortlink/common/link-aliases.ts';
+import type { LinkCard } from '@shortlink/common/link-attributes.ts';
 import { withRequestPath } from '@shortlink/common/url-template.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
@@ -18,8 +19,10 @@ import { acceptsForm } from '../../services/links/visit/link-gate.ts';
 import type { FormOutcome, GateOutcome, GateRedirect } from '../../services/links/visit/link-gate.ts';
 import { isBlockedLink } from '../../services/links/visit/redirect.ts';
 import type { Resolution } from '../../services/links/visit/redirect.ts';
+import { isCardRequest } from '../../services/visitors/visitors.ts';
 import { readyPath } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
+import { cardPage } from './card-page.ts';
 import { removedDomain } from './domain-table.ts';
 import { openSearchPath } from './go-link-pages.ts';
 import type { GoLinks } from './go-link-pages.ts';
@@ -27,7 +30,7 @@ import type { Page } from './page-template.ts';
 import { previewPage } from './preview-page.ts';
 import { rawPathOf, relativeUrlOf } from './target.ts';
 import { textOf } from './visit-queue.ts';
-import type { RequestHead } from './visit-queue.ts';
+import type { RequestHead, VisitedLink } from './visit-queue.ts';
 import { asksForHtml } from './visitor-pages.ts';
 import type { VisitorPages } from './visitor-pages.ts';
 
@@ -45,6 +48,8 @@ export interface VisitSettings {
   readonly pages: VisitorPages;
   readonly readiness?: SharedReadiness | undefined;
 }
+
+type PlainLink = Extract<Resolution, { readonly kind: 'found' | 'stale' }>;
 
 /** `ageMs` is set if the link was read from stale data. */
 export type LinkWithOptions = ConditionalLink & { readonly ageMs?: number };
@@ -70,15 +75,20 @@ export type Outcome =
   | { readonly kind: 'json' | 'openSearch'; readonly text: string }
   | { readonly kind: 'rateLimited'; readonly retryAfterMs: number }
   | { readonly kind: 'preview'; readonly page: Page }
+  | { readonly kind: 'redirect'; readonly code: string; readonly link: PlainLink }
   | {
-      readonly kind: 'redirect';
+      readonly kind: 'admitted';
       readonly code: string;
-      readonly link: Extract<Resolution, { readonly kind: 'found' | 'stale' }>;
+      readonly link: LinkWithOptions;
+      readonly url: string;
+      /** Undefined if the visit is not another click. */
+      readonly visited: VisitedLink | undefined;
     }
-  | { readonly kind: 'admitted'; readonly code: string; readonly link: LinkWithOptions; readonly to: GateRedirect }
   /** `url` is the short URL of the alias's target. */
   | { readonly kind: 'alias'; readonly url: string }
-  | FormOutcome
+  /** The page that replaces a redirect for an app's fetcher. `visited` counts it as a preview, except for an alias. */
+  | { readonly kind: 'card'; readonly page: Page; readonly code: string; readonly visited: VisitedLink | undefined }
+  | (FormOutcome & { readonly card?: LinkCard | undefined })
   | {
       readonly kind: 'gone';
       readonly code: string;
@@ -120,10 +130,10 @@ export function decideVisit(visit: Visit): Decision {
   if (link.kind === 'notFound' || link.kind === 'impossibleCode') return noLink(visit, link, missOf(visit, match));
   if (form !== undefined && rejectsPost(link)) return notFound(visit);
 
-  // 4. A link without options redirects at once.
+  // 4. A link without options redirects at once. Wherever a link would redirect, an app's fetcher gets its card.
   const own = parseLinkUrl(link.kind === 'gone' ? link.aliasUrl : link.url);
   if (link.kind === 'found' || link.kind === 'stale')
-    return own.kind === 'alias' ? forward(visit, own.path, remainder) : { kind: 'redirect', code, link };
+    return own.kind === 'alias' ? forward(visit, own.path, match) : redirect(visit, match, link);
 
   // 5. The rules, template and `expiredUrl` of an alias bypass its target, but must not bypass a block of it.
   const block = own.kind === 'alias' ? blockOfTarget(visit, own.path) : undefined;
@@ -133,9 +143,9 @@ export function decideVisit(visit: Visit): Decision {
   if (link.kind === 'gone') return withoutRedirect(visit, code, link);
   const result = visit.evaluate(code, link, remainder);
   if (result === undefined) return pending;
-  if (result.kind !== 'redirect') return withoutRedirect(visit, code, result);
-  const reachesTarget = own.kind === 'alias' && result.destination === link.url;
-  return reachesTarget ? forward(visit, own.path, remainder) : { kind: 'admitted', code, link, to: result };
+  if (result.kind !== 'redirect') return withoutRedirect(visit, code, result, link.card);
+  if (own.kind === 'alias' && result.destination === link.url) return forward(visit, own.path, match);
+  return admit(visit, match, link, result);
 }
 
 function readiness({ request: { path, form, head }, settings }: Visit): Outcome | undefined {
@@ -203,7 +213,7 @@ function preview(visit: Visit, usual: Match): Decision | undefined {
   const page = previewPage(match, textOf(head));
   if (page === undefined) return noLink(visit, usual.resolution);
   const own = parseLinkUrl('url' in resolution ? resolution.url : undefined);
-  return own.kind === 'alias' ? forward(visit, own.path, '', '+') : { kind: 'preview', page };
+  return own.kind === 'alias' ? forward(visit, own.path, undefined, '+') : { kind: 'preview', page };
 }
 
 function rejectsPost(link: Resolution): boolean {
@@ -221,7 +231,8 @@ function blockOfTarget(visit: Visit, path: string): Decision | undefined {
  * Sends a visitor of an alias to the short URL of its target, where the visit is checked and counted. That URL is
  * resolved first, because a longer code or a repair could lead it to another link, or back to an alias.
  */
-function forward(visit: Visit, target: string, remainder = '', suffix = ''): Decision {
+function forward(visit: Visit, target: string, alias: Match | undefined, suffix = ''): Decision {
+  const remainder = alias?.remainder ?? '';
   const domain = visit.request.domain?.name;
   const rawPath = remainder === '' ? encodeURI(target) : `${encodeURI(target)}/${remainder}`;
   const path = unescape(rawPath)
@@ -231,10 +242,42 @@ function forward(visit: Visit, target: string, remainder = '', suffix = ''): Dec
   if (match === undefined) return pending;
   if (match.resolution.kind === 'unavailable') return unavailable;
   if (match.code !== joinCode(target, domain) || isAlias(match.resolution)) return notFound(visit);
-  return { kind: 'alias', url: relativeUrlOf(rawPath + suffix, textOf(visit.request.head)) };
+  const url = relativeUrlOf(rawPath + suffix, textOf(visit.request.head));
+  // The card of an alias must not outlive its target.
+  const isLive = 'url' in match.resolution;
+  return (alias && isLive ? card(visit, alias, url, undefined) : undefined) ?? { kind: 'alias', url };
 }
 
-function withoutRedirect(visit: Visit, code: string, result: Exclude<GateOutcome, GateRedirect>): Outcome {
+function redirect(visit: Visit, match: Match, link: PlainLink): Outcome {
+  return card(visit, match, link.url, link) ?? { kind: 'redirect', code: match.code, link };
+}
+
+function admit(visit: Visit, match: Match, link: LinkWithOptions, to: GateRedirect): Outcome {
+  const { url, destination, ruleUrl, isRepeat } = to;
+  const linkUrl = link.options.rules === undefined && destination === link.url ? undefined : link.url;
+  const visited = isRepeat === true ? undefined : { ...link, url: destination, ruleUrl, linkUrl };
+  return card(visit, match, url, visited) ?? { kind: 'admitted', code: match.code, link, url, visited };
+}
+
+/** Whoever submits a form is a person, whatever their user agent says. */
+function card(
+  visit: Visit,
+  { code, resolution }: Match,
+  url: string,
+  visited: VisitedLink | undefined,
+): Outcome | undefined {
+  const { head, form } = visit.request;
+  const fields = 'card' in resolution ? resolution.card : undefined;
+  if (fields === undefined || form !== undefined || !isCardRequest(textOf(head))) return undefined;
+  return { kind: 'card', page: cardPage(fields, url), code, visited };
+}
+
+function withoutRedirect(
+  visit: Visit,
+  code: string,
+  result: Exclude<GateOutcome, GateRedirect>,
+  fields?: LinkCard,
+): Outcome {
   switch (result.kind) {
     case 'gone':
       return { kind: 'gone', code, reason: result.reason ?? 'deleted', expiredUrl: result.expiredUrl };
@@ -245,7 +288,7 @@ function withoutRedirect(visit: Visit, code: string, result: Exclude<GateOutcome
     case 'unavailable':
       return unavailable;
     default:
-      return result;
+      return { ...result, card: fields };
   }
 }
 

@@ -43,6 +43,7 @@ const hiddenPrefetch = /^\s*prefetch\b(?!.*preview)/i;
 
 const incomplete: HeadResult = { kind: 'incomplete' };
 const badRequest: HeadResult = { kind: 'refused', status: 400 };
+const tooLongTarget: HeadResult = { kind: 'refused', status: 414 };
 const tooLargeFields: HeadResult = { kind: 'refused', status: 431 };
 
 /** RFC 9110 §5.6.2: the characters of methods and field names. */
@@ -70,20 +71,20 @@ export function parseHead(bytes: Buffer, start: number, end: number): HeadResult
   const method = at;
   const maxEnd = Math.min(headMaxEnd, method + lineMaxBytes);
   const limit = Math.min(end, maxEnd);
-  const ranOut = (status: RejectedStatus): HeadResult => (end < maxEnd ? incomplete : { kind: 'refused', status });
+  const ranOut = end < maxEnd ? incomplete : tooLongTarget;
   while (at < limit && isTokenByte[bytes[at] ?? 0] === 1) at++;
-  if (at >= limit) return ranOut(414);
+  if (at >= limit) return ranOut;
   if (at === method || bytes[at] !== space) return badRequest;
   const methodEnd = at++;
 
   const target = at;
   at = endOfTarget(bytes, target, limit);
-  if (at >= limit) return ranOut(414);
+  if (at >= limit) return ranOut;
   if (at === target || bytes[at] !== space) return badRequest;
   const targetEnd = at++;
 
   const minor = readVersion(bytes, at, limit);
-  if (minor === 'ranOut') return ranOut(414);
+  if (minor === 'ranOut') return ranOut;
   if (typeof minor === 'object') return minor;
   return readFields(bytes, { at: at + 10, end, headMaxEnd }, (fields, next) => {
     const isGet = methodEnd - method === 3 && equalsText(bytes, method, 'GET');

@@ -112,7 +112,7 @@ export class PageTemplate {
       textOf(id).isUntranslated ? `<span lang="en" dir="ltr">${plain(id, markup)}</span>` : plain(id, markup);
     const contact = (): string => (name === '' ? text('contactUs') : text('contact', `<bdi>${name}</bdi>`));
     return (
-      `<!doctype html><html lang="${tag}"${isRightToLeft ? ' dir="rtl"' : ''}><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">` +
+      `<!doctype html><html lang="${tag}"${isRightToLeft ? ' dir="rtl"' : ''}><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">` +
       `<title>${plain(title)}${name && ` - ${name}`}</title>${metadata}<style>${this.#style}</style>${this.#header}` +
       `<main><svg viewBox="0 0 24 24" aria-hidden="true"><path d="${icons[icon]}"/></svg><h1>${text(title)}</h1>${content(text)}</main>` +
       (contactUrl && `<footer><a href="${contactUrl}" rel="noreferrer">${contact()}</a></footer>`) +

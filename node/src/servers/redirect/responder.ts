@@ -172,6 +172,11 @@ function render(visit: PendingVisit, outcome: Outcome): string {
       return renderGone(visit, outcome);
     case 'notFound':
       return renderNotFound(visit, outcome);
+    case 'card':
+      if (outcome.visited !== undefined)
+        settings.onVisit?.(outcome.code, outcome.visited, visit.client.socket, slot.head);
+      count('preview');
+      return responses.card(pages.render(outcome.page, textOf(slot.head), slot.domain), slot);
     case 'preview':
       count('preview');
       return responses.preview(pages.render(outcome.page, textOf(slot.head), slot.domain), slot);
@@ -179,11 +184,11 @@ function render(visit: PendingVisit, outcome: Outcome): string {
     case 'wrongPassword':
     case 'confirm':
       count('form');
-      return responses.form(outcome.kind, pages.add(outcome.kind, slot), outcome.formId);
+      return responses.form(outcome.kind, pages.addForm(outcome.kind, outcome.card, slot), outcome.formId);
     case 'tooManyAttempts': {
       count('rateLimited');
-      const { kind, retryAfterMs, formId } = outcome;
-      return responses.form(kind, { ...pages.add(kind, slot), retryAfterMs }, formId);
+      const { kind, card, retryAfterMs, formId } = outcome;
+      return responses.form(kind, { ...pages.addForm(kind, card, slot), retryAfterMs }, formId);
     }
     case 'rateLimited':
       count('rateLimited');
@@ -220,20 +225,18 @@ function renderRedirect(visit: PendingVisit, { code, link }: OutcomeOf<'redirect
 }
 
 /** Like `renderRedirect`, for a link with options. */
-function renderAdmitted(visit: PendingVisit, { code, link, to }: OutcomeOf<'admitted'>): string | undefined {
+function renderAdmitted(visit: PendingVisit, { code, link, url, visited }: OutcomeOf<'admitted'>): string | undefined {
   const { request: slot, client } = visit;
   const { count, onVisit, queryStatus, responses } = client.context;
   const { ageMs, options } = link;
   const status = ageMs === undefined ? options.redirectStatus || queryStatus : undefined;
   const response =
     isRedirectStatus(status) && uncachedOptionOf(options) === undefined
-      ? responses.redirect(to.url, link.expiresAtMs, slot.close, status)
-      : responses.temporaryRedirect(to.url, slot, ageMs);
+      ? responses.redirect(url, link.expiresAtMs, slot.close, status)
+      : responses.temporaryRedirect(url, slot, ageMs);
   if (response === undefined) return undefined;
   count(ageMs === undefined ? 'found' : 'stale');
-  const { destination: url, ruleUrl } = to;
-  const linkUrl = options.rules === undefined && url === link.url ? undefined : link.url;
-  if (to.isRepeat !== true) onVisit?.(code, { ...link, url, ruleUrl, linkUrl }, client.socket, slot.head);
+  if (visited !== undefined) onVisit?.(code, visited, client.socket, slot.head);
   return response;
 }
 

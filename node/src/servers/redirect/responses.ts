@@ -149,6 +149,11 @@ export class Responses {
     return this.#html('200 OK\r\n', html, { isHead, close, html });
   }
 
+  /** No cache may store the page. `Vary` also keeps it from people if a cache is configured to ignore that. */
+  card(html: RenderedPage, { isHead, close }: PageResponse): string {
+    return this.#html('200 OK\r\nVary: User-Agent\r\n', html, { isHead, close, html });
+  }
+
   /** Permits a script's request with any header, without a lookup. Returns undefined if no origin is allowed. */
   preflight(): string | undefined {
     if (this.#corsField === '') return undefined;

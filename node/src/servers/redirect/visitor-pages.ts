@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// The pages that browsers get instead of a redirect, in the visitor's language. They contain nothing from the link or
-// the request.
+// The pages that browsers get instead of a redirect, in the visitor's language. They contain nothing from the
+// request, and only the card from the link.
 import type { DomainSite } from '@shortlink/common/domain-site.ts';
+import type { LinkCard } from '@shortlink/common/link-attributes.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import type { TextName } from '../../services/domains/site/page-translations.ts';
 import { bestLanguage } from '../../services/visitors/language.ts';
+import { cardTags } from './card-page.ts';
+import type { FormName } from './form-pages.ts';
 import { PageDesign } from './page-design.ts';
 import type { DesignOptions } from './page-design.ts';
 import type { Page, Translate } from './page-template.ts';
@@ -97,6 +100,13 @@ export class VisitorPages {
         ? this.render(typeof page === 'string' ? pages[page] : page, fields, domain)
         : undefined,
     };
+  }
+
+  /** Fetchers rarely ask for HTML by name, so every client gets the page of a link with a card. */
+  addForm(name: FormName, card: LinkCard | undefined, request: PageRequest) {
+    if (card === undefined) return this.add(name, request);
+    const { head, isHead, close, domain } = request;
+    return { isHead, close, html: this.render({ ...pages[name], metadata: cardTags(card) }, textOf(head), domain) };
   }
 
   render(page: Page, head: string, domain: Domain | undefined): RenderedPage {

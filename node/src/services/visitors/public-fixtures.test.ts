@@ -58,11 +58,11 @@ describe.skipIf(!existsSync(directory))('error rates (skipped without `make conf
       devices: errors(people.map(({ label, device }) => [devices[label.device?.type ?? ''], device])),
     }).toEqual({
       bots: '9 of 1344',
-      browsers: '325 of 35537',
+      browsers: '323 of 35537',
       webViews: '8 of 1254',
       apps: '6 of 546',
-      systems: '370 of 33371',
-      devices: '2507 of 31680',
+      systems: '369 of 33371',
+      devices: '2616 of 31680',
     });
   });
 

@@ -75,10 +75,15 @@ export const browserNames: readonly string[] = [...browsers, 'HTTP client'];
 const devices: readonly Device[] = ['desktop', 'mobile', 'tablet', 'tv'];
 const systems = ['ios', 'android', 'windows', 'macos', 'linux'];
 
+/** Whether the header is that of an app that builds a card. Office fetches a link only in order to open it. */
+export function fetchesCards(header: string): boolean {
+  return previewFetchers.test(header) || header === samsungMessages;
+}
+
 export function classifyUserAgent(header: string): UserAgent {
   const text = header.slice(0, userAgentMaxLength);
   if (text === '') return { kind: 'person' };
-  if (previewFetchers.test(text) || text === samsungMessages) return { kind: 'preview' };
+  if (fetchesCards(text)) return { kind: 'preview' };
   if (isHttpClient(text)) {
     const { system, device, app } = parse(text);
     // Apps match the rules of their system. Only those on iOS say whether they run on a phone or a tablet.

@@ -5,7 +5,7 @@ import type { VisitorTraits } from '@shortlink/common/redirect-rules.ts';
 import type { Geolocator } from '../../ports/geolocator.ts';
 import { languageHeaderMaxLength, preferredLanguage } from './language.ts';
 import { referrerHost } from './referrer.ts';
-import { classifyUserAgent, userAgentMaxLength } from './user-agent.ts';
+import { classifyUserAgent, fetchesCards, userAgentMaxLength } from './user-agent.ts';
 import type { UserAgent } from './user-agent.ts';
 
 export interface Visitor extends UserAgent {
@@ -20,7 +20,15 @@ export interface Visitor extends UserAgent {
 
 const cachedHeadersMax = 4096;
 const scanRequest = /^\s*\S+ [^\s?]*\?(?:\S*&)?qr=?[& ]/;
+const userAgentField = /\r\nuser-agent:[ \t]*([^\r]*)/i;
 const usedNames = /\r\n(?:user-agent|accept-language|referer|x-forwarded-for|(?:sec-|x-)?purpose|x-moz):/gi;
+
+const fetcherOf = memoize((header) => ({ fetchesCards: fetchesCards(header) }), userAgentMaxLength);
+
+/** Whether a chat or social app requests the link in order to show its card. */
+export function isCardRequest(head: string): boolean {
+  return fetcherOf(userAgentField.exec(head)?.[1] ?? '').fetchesCards;
+}
 
 export class VisitorClassifier {
   readonly #geolocator: Geolocator;
