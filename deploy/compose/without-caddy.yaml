@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Adapts compose.yaml to a proxy that you already run. See docs/operations/existing-proxy.md.
+# Adapts compose.yaml to a proxy that you already run. See docs/operations/reverse-proxy.md.
 services:
   node:
     environment:

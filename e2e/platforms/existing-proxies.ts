@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts nginx or Traefik with the configuration of docs/operations/existing-proxy.md, beside a website at example.org
+// Starts nginx or Traefik with the configuration of docs/operations/reverse-proxy.md, beside a website at example.org
 // that responds 418 to everything. The console's host is `localhost`.
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ function manual(file: string): string {
 /** Returns the first code block in this language after a heading of the guide. */
 export function recipe(heading: string, language = 'sh'): string {
   const block = new RegExp(`# ${heading}\n.*?\`{3}${language}\n(.*?)\`{3}`, 's');
-  return defined(block.exec(manual('existing-proxy.md'))?.[1], `the code under "${heading}"`);
+  return defined(block.exec(manual('reverse-proxy.md'))?.[1], `the code under "${heading}"`);
 }
 
 /** `folder` contains the certificate, and `withPorts` replaces the documented ports with the published ones. */

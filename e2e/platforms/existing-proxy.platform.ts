@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the commands of docs/operations/existing-proxy.md, and uses each installation through nginx and Traefik. Only
+// Runs the commands of docs/operations/reverse-proxy.md, and uses each installation through nginx and Traefik. Only
 // names, ports and certificates differ from the guide.
 import { copyFileSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -40,7 +40,7 @@ spec:
     region: eu-central-1
     credentialsSecretRef: { name: bucket }
 \`\`\``,
-      `The directory \`examples\` has values for [cloud load balancers](../../docs/operations/load-balancers.md#cloud-load-balancers).`,
+      `The directory \`examples\` has values for [cloud load balancers](../../docs/operations/reverse-proxy.md#cloud-load-balancers).`,
       `**Uninstalling.** \`helm uninstall\` deletes the ShortLinkCluster with its pods and Services. The volumes
 (\`data-NAME-0\` …) are kept unless \`spec.deletionPolicy\` is \`DeleteVolumes\`, and the object store is never modified. A cluster
 reinstalled under the same name reuses its volumes. Set \`keep\` to leave the whole cluster running.`,

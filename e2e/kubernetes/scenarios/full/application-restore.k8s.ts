@@ -96,7 +96,7 @@ async function deployApplication(world: World): Promise<Fields> {
     spec: { ...spec, containers, terminationGracePeriodSeconds: 1 },
   };
   await objects.apply(kinds.pods, pod);
-  using manual = new Manual(world, 'operations/load-balancers.md');
+  using manual = new Manual(world, 'operations/reverse-proxy.md');
   const service = { apiVersion: 'v1', kind: 'Service', ...manual.yaml('Keep the address of a load balancer') };
   await objects.apply(kinds.services, { ...service, metadata: { namespace, name: 'links-public' } });
   return cluster.spec;
