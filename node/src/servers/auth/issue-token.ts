@@ -45,14 +45,8 @@ export function issueToken(
   // A token derived from another signed token shares that parent's ID, so that revoking the parent also revokes the
   // derived token.
   const id = parent.signedId ?? formatTokenId(parts, randomBytes(9).toString('base64url'));
-  const token = keys.sign({
-    id,
-    name: parent.name,
-    issuerId: parent.id,
-    earlierKeys: parent.keys,
-    grants,
-    expiresAtMs,
-  });
+  const claims = { id, name: parent.name, issuerId: parent.id, earlierKeys: parent.keys, grants, expiresAtMs };
+  const token = keys.sign(claims, parent.tokenHash);
   if (token.length > signedTokenMaxLength) {
     const message = `the token would have more than ${signedTokenMaxLength} characters; request fewer or shorter grants`;
     throw new ServiceError('tooLarge', message, { field: 'grants' });

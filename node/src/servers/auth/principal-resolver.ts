@@ -166,12 +166,16 @@ export class PrincipalResolver {
     if (signed.keys.isRevoked(id) || expiresAtMs + rememberedMs <= nowMs) return undefined;
     // A token that was issued under a clock far ahead would outlast the limit, and could not be revoked.
     if (expiresAtMs - nowMs > 2 * revocationLimits.tokenLifeMs) return undefined;
-    const issuers = this.#issuersOf(issuerId);
-    if (issuers.length === 0) return undefined;
+    const named = this.#issuersOf(issuerId);
+    if (named.length === 0) return undefined;
+    const issuers = named.filter(({ tokenHash }) => signed.keys.isParent(claims, tokenHash));
+    // The parent was replaced under the same name, so its backend can issue a new token.
+    if (issuers.length === 0) return renewablePrincipal(expiresAtMs);
     const own = limitedPrincipal({ name, id: issuerId }, grants);
     return {
       ...own,
       signedId: id,
+      tokenHash: claims.parentProof === undefined ? undefined : issuers[0]?.tokenHash,
       keys,
       creatorId: own.creatorId ?? issuers[0]?.creatorId,
       issuerCreatorId: issuers[0]?.creatorId,
@@ -261,5 +265,9 @@ export function apiKeyIdOf(principalId: string | undefined): string | undefined 
 function principalOfUnknownSigner(token: string, { keys, clock }: SignedTokens): Principal | undefined {
   const expiresAtMs = keys.unverifiedExpiry(token);
   if (expiresAtMs === undefined || expiresAtMs + rememberedMs <= clock.nowMs()) return undefined;
+  return renewablePrincipal(expiresAtMs);
+}
+
+function renewablePrincipal(expiresAtMs: number): Principal {
   return { ...limitedPrincipal({ name: 'unknown', id: 'unknown' }, []), expiresAtMs, isExpired: true };
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash, generateKeyPairSync } from 'node:crypto';
 import type { Permission } from '@shortlink/api/permissions.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { expect, test } from 'vitest';
 import { testKeys } from '../testing/api-fixture.ts';
 import { newAuthenticator } from './authenticator.ts';
@@ -53,9 +54,9 @@ test("a signed token is limited by its expiry time and by its issuer's current p
   const { token } = issue('b', ['read prefix=colour/']);
   clock.now += 14 * minuteMs;
   expect(authorize(token, colour).kind).toBe('granted');
-  file.text = `limited ${hash('c')} page | read key=shape`;
+  file.text = `limited ${hash('b')} page | read key=shape`;
   expect(authorize(token, colour).kind).toBe('forbidden');
-  file.text = `limited ${hash('c')} page | read prefix=`;
+  file.text = `limited ${hash('b')} page | read prefix=`;
   expect(authorize(token, colour).kind).toBe('granted');
   clock.now += minuteMs;
   expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
@@ -63,6 +64,27 @@ test("a signed token is limited by its expiry time and by its issuer's current p
   expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated' });
   file.text = '';
   expect(authorize(token, colour)).toEqual({ kind: 'unauthenticated' });
+});
+
+test('replacing a static token under the same name ends its signed tokens, and those derived from them', () => {
+  const { issue, authorize, file } = fixture();
+  const { token } = issue('a', ['read prefix=colour/']);
+  const tokens = [token, issue(token, ['read prefix=colour/']).token];
+  file.text = `api ${hash('new')} shop\napi ${hash('a')} shop`;
+  for (const one of tokens) expect(authorize(one, colour).kind).toBe('granted');
+  const renewed = issue('new', ['read prefix=colour/']).token;
+  file.text = `api ${hash('new')} shop`;
+  for (const one of tokens) expect(authorize(one, colour)).toEqual({ kind: 'unauthenticated', isExpired: true });
+  expect(authorize(renewed, colour).kind).toBe('granted');
+});
+
+test('replacing the admin token ends its signed tokens', () => {
+  const { signed, of } = fixture();
+  const withAdmin = (secret: string) => newAuthenticator(() => [parseAdminToken(secret)], false, signed);
+  const parent = defined(withAdmin('leaked').principalOf(of('leaked')), 'the administrator');
+  const { token } = issueToken(signed, parent, { grants: ['read prefix=colour/'], ttlSeconds: 60 });
+  expect(withAdmin('leaked').authorize(of(token), [colour]).kind).toBe('granted');
+  expect(withAdmin('new').authorize(of(token), [colour]).kind).toBe('unauthenticated');
 });
 
 test('removing a signing key invalidates the tokens that it signed, even during an open request', () => {

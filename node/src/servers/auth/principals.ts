@@ -11,8 +11,8 @@ export interface Principal {
   readonly name: string;
   /** Identifies the principal. Unlike `name`, an ID cannot collide with that of an unrelated credential. */
   readonly id: string;
-  /** Set for a static token and its sessions. It distinguishes tokens with the same name, which share an ID. */
-  readonly tokenHash?: Buffer;
+  /** Set for a static token, its sessions and its signed tokens. It distinguishes tokens with the same name, which share an ID. */
+  readonly tokenHash?: Buffer | undefined;
   /** The signed token's own ID; undefined for other credentials. */
   readonly signedId?: string;
   /** The session's own ID; undefined for other credentials. */

@@ -13,6 +13,8 @@ export interface SignedToken {
   readonly name: string;
   /** The principal ID of the static token or API key that requested this token. */
   readonly issuerId: string;
+  /** Identifies the secret of the static token that requested this token. Undefined if the token is bound only to `issuerId`. */
+  readonly parentProof: string | undefined;
   readonly grants: readonly Permission[];
   readonly expiresAtMs: number;
   /** The key that signed this token, followed by the keys that signed its ancestors. */
@@ -23,6 +25,7 @@ export interface TokenClaims {
   readonly id: string;
   readonly name: string;
   readonly issuerId: string;
+  readonly parentProof?: string | undefined;
   /**
    * The signing keys that the parent token depends on. If a derived token did not record these keys, it would stay
    * valid after one of them was replaced.
@@ -45,10 +48,10 @@ export function publicKeyText(key: KeyObject): string {
 }
 
 export function signToken(key: KeyObject, request: TokenClaims): string {
-  const { id, name, issuerId, earlierKeys = [], grants, expiresAtMs } = request;
+  const { id, name, issuerId, parentProof: par, earlierKeys = [], grants, expiresAtMs } = request;
   const header = { alg: 'EdDSA', typ: 'JWT', kid: publicKeyText(key) };
   const via = earlierKeys.filter((earlier) => earlier !== header.kid);
-  const claims = { jti: id, sub: name, iss: issuerId, via, grants, exp: Math.floor(expiresAtMs / 1000) };
+  const claims = { jti: id, sub: name, iss: issuerId, par, via, grants, exp: Math.floor(expiresAtMs / 1000) };
   const text = `${encode(header)}.${encode(claims)}`;
   return `${text}.${sign(null, Buffer.from(text), key).toString('base64url')}`;
 }
@@ -88,12 +91,21 @@ function verifySignature(key: string, text: string, signature: string): boolean 
 
 /** Rejects tokens with grants that this node does not know. */
 function claimsOf(claims: Readonly<Record<string, unknown>>, key: string): SignedToken | undefined {
-  const { jti, sub, iss, via, grants, exp } = claims;
+  const { jti, sub, iss, par, via, grants, exp } = claims;
   if (typeof jti !== 'string' || typeof iss !== 'string' || !isTexts(via)) return undefined;
   if (typeof sub !== 'string' || typeof exp !== 'number' || !Array.isArray(grants)) return undefined;
+  if (par !== undefined && typeof par !== 'string') return undefined;
   const permissions = grants.map((grant) => (typeof grant === 'string' ? parseGrant(grant) : undefined));
   if (!permissions.every((permission) => permission !== undefined)) return undefined;
-  return { id: jti, name: sub, issuerId: iss, grants: permissions, expiresAtMs: exp * 1000, keys: [key, ...via] };
+  return {
+    id: jti,
+    name: sub,
+    issuerId: iss,
+    parentProof: par,
+    grants: permissions,
+    expiresAtMs: exp * 1000,
+    keys: [key, ...via],
+  };
 }
 
 function encode(value: unknown): string {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Signs tokens with the key of this node, and verifies tokens from any node with the keys in the cluster map.
+import { scryptSync } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { parseTokenId } from '@shortlink/common/token-id.ts';
 import type { ClusterMap, DeniedTokens } from '../../core/cluster/cluster-map.ts';
@@ -9,6 +11,8 @@ import type { SignedToken, TokenClaims } from './signed-token.ts';
 
 export class TokenKeys {
   readonly #openKey: () => KeyObject;
+  /** By signing key and token hash. Only the configured tokens that have issued a signed token get an entry. */
+  readonly #proofs = new Map<string, string>();
   #own: KeyObject | undefined;
   #known: ReadonlySet<string> = new Set();
   #revoked: ReadonlySet<string> = new Set();
@@ -68,11 +72,26 @@ export class TokenKeys {
   }
 
   /** @throws ServiceError unavailable if other nodes cannot verify this node's tokens yet */
-  sign(claims: TokenClaims): string {
+  sign(claims: Omit<TokenClaims, 'parentProof'>, parentHash?: Buffer): string {
     this.#own ??= this.#openKey();
-    if (!this.#known.has(publicKeyText(this.#own)))
+    const key = publicKeyText(this.#own);
+    if (!this.#known.has(key))
       throw new ServiceError('unavailable', "this node's signing key is not in the cluster map yet; try again");
-    return signToken(this.#own, claims);
+    return signToken(this.#own, { ...claims, parentProof: parentHash && this.#proofOf(parentHash, key) });
+  }
+
+  /** Whether the credential with this hash may be the one that requested the token. */
+  isParent({ parentProof, keys: [key] }: SignedToken, tokenHash: Buffer | undefined): boolean {
+    if (parentProof === undefined) return true;
+    return tokenHash !== undefined && this.#proofOf(tokenHash, defined(key, 'the signing key')) === parentProof;
+  }
+
+  /** Every visitor of a page can read its signed token, so a fast hash would let them guess a weak parent offline. */
+  #proofOf(tokenHash: Buffer, key: string): string {
+    const id = `${key} ${tokenHash.toString('hex')}`;
+    const proof = this.#proofs.get(id) ?? scryptSync(tokenHash, key, 12).toString('base64url');
+    this.#proofs.set(id, proof);
+    return proof;
   }
 
   /**
