@@ -10,6 +10,7 @@ import { idOfToken } from '../../services/people/secrets.ts';
 import type { Session, Sessions } from '../../services/people/sessions.ts';
 import type { Teams } from '../../services/people/teams.ts';
 import type { Users } from '../../services/people/users.ts';
+import { notReady } from '../../services/shared/find-shard.ts';
 import { bearerTokenOf } from './credentials.ts';
 import type { Credentials, TokenEntry } from './credentials.ts';
 import { limitedPrincipal, rememberedMs, scopedPrincipal, unforgedIdentity } from './principals.ts';
@@ -95,9 +96,12 @@ export class PrincipalResolver {
   }
 
   #loadOwn(credentials: Credentials): Promise<void> | undefined {
-    const stored = this.#sources.stored();
-    if (stored === undefined || this.#hasCertificate(credentials)) return undefined;
+    if (this.#hasCertificate(credentials)) return undefined;
     const bearer = this.#bearerOf(credentials);
+    if (bearer !== undefined && this.#sources.signed?.keys.awaitsMap(bearer.token) === true)
+      return Promise.reject(notReady());
+    const stored = this.#sources.stored();
+    if (stored === undefined) return undefined;
     if (bearer !== undefined) return loadKey(stored, bearer.apiKeyId ?? apiKeyIdOf(this.#claimsOf(bearer)?.issuerId));
     return credentials.session === undefined ? undefined : this.#loadSession(stored, credentials.session);
   }

@@ -87,6 +87,18 @@ test('replacing the admin token ends its signed tokens', () => {
   expect(withAdmin('new').authorize(of(token), [colour]).kind).toBe('unauthenticated');
 });
 
+test('a node without a cluster map is unavailable for signed tokens, instead of rejecting them', async () => {
+  const { privateKey } = generateKeyPairSync('ed25519');
+  const [ready, waiting] = [fixture(new TokenKeys(() => privateKey)), fixture(new TokenKeys(() => privateKey))];
+  ready.signed.keys.useKeys([publicKeyText(privateKey)]);
+  const credentials = ready.of(ready.issue('a', ['read prefix=colour/']).token);
+  await expect(waiting.authenticator.load(credentials)).rejects.toMatchObject({ kind: 'unavailable' });
+  for (const token of ['a', 'wrong']) expect(waiting.authenticator.load(waiting.of(token))).toBeUndefined();
+  waiting.signed.keys.useKeys([publicKeyText(privateKey)]);
+  await waiting.authenticator.load(credentials);
+  expect(waiting.authenticator.authorize(credentials, [colour]).kind).toBe('granted');
+});
+
 test('removing a signing key invalidates the tokens that it signed, even during an open request', () => {
   const { issue, authenticator, of, signed } = fixture();
   const credentials = of(issue('a', ['read prefix=colour/']).token);

@@ -15,6 +15,7 @@ export class TokenKeys {
   readonly #proofs = new Map<string, string>();
   #own: KeyObject | undefined;
   #known: ReadonlySet<string> = new Set();
+  #hasKeys = false;
   #revoked: ReadonlySet<string> = new Set();
   #issuedUpToMs: ReadonlyMap<string, number> = new Map();
   #endedMs = 0;
@@ -64,6 +65,12 @@ export class TokenKeys {
 
   useKeys(publicKeys: readonly string[]): void {
     this.#known = new Set(publicKeys);
+    this.#hasKeys = true;
+  }
+
+  /** Whether this is a signed token, which the node can neither accept nor reject before it has a cluster map. */
+  awaitsMap(token: string): boolean {
+    return !this.#hasKeys && readUnverifiedToken(token) !== undefined;
   }
 
   /** Whether a token that depends on these keys is still valid. */

@@ -13,8 +13,12 @@ import type { Shards } from '../../ports/shards.ts';
 /** Returns the latest cluster map. @throws ServiceError unavailable until the cluster has formed and has the minimum level */
 export function currentMap(shards: Pick<Shards, 'map'>): ClusterMap {
   const map = shards.map();
-  if (map === undefined) throw new ServiceError('unavailable', 'this node is not ready; /readyz names the cause');
+  if (map === undefined) throw notReady();
   return map;
+}
+
+export function notReady(): ServiceError {
+  return new ServiceError('unavailable', 'this node is not ready; /readyz names the cause');
 }
 
 export function shardOfCode(map: ClusterMap, code: string): ShardId {
