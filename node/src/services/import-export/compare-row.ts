@@ -11,6 +11,7 @@ import {
 import { encodeOrigin, importedClicks, originalCreationMs } from '@shortlink/common/link-origin.ts';
 import { expiredUrlOf } from '../../core/statemachine/rows/link-row.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import { unknownPasswordHash } from '../links/fields/passwords.ts';
 import { visibleDifferences } from '../links/reuse/link-identity.ts';
 import type { Holder } from '../shared/code-holders.ts';
 import { statusConflict } from '../shared/result-errors.ts';
@@ -166,10 +167,13 @@ export function differencesOf(row: LiveRow, link: Link): readonly string[] {
 
 /** Completes the row with what only the existing link can show. */
 function describedLink({ link, given }: LiveRow, existing: Link): Link {
+  if (!lacksHash(given)) return link;
   const { passwordHash } = existing;
+  // A stored link of such a row may be only disabled.
+  if (passwordHash === undefined) return { ...link, passwordHash };
   // A row whose password is unknown is imported as disabled, but also describes a link that has since got a password.
-  const hasGotPassword = lacksHash(given) && passwordHash !== undefined;
-  return hasGotPassword ? { ...link, passwordHash, disabled: given.disabled === true || given.blocked === true } : link;
+  if (passwordHash === unknownPasswordHash && existing.disabled) return link;
+  return { ...link, passwordHash, disabled: given.disabled === true || given.blocked === true };
 }
 
 function otherDifferences(a: Link, b: Link): readonly string[] {
@@ -200,7 +204,7 @@ function updatedLink(row: LiveRow, link: Link, { defaultCreatorId }: ImportOptio
     creatorId: given.creatorId ?? defaultCreatorId ?? link.creatorId,
     expiresAtMs: states('expiresAtMs', 'expiresAt') ? described.expiresAtMs : link.expiresAtMs,
     disabled: described.disabled || (link.disabled && !states('disabled')),
-    passwordHash: described.passwordHash ?? link.passwordHash,
+    passwordHash: described.passwordHash ?? link.passwordHash ?? row.link.passwordHash,
     origin: originOf(link, createdAtMs, states('clicks') && !keepsCounts ? given.clicks : importedClicks(link)),
   };
 }

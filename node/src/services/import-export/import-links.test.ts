@@ -2,6 +2,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { importedClicks } from '@shortlink/common/link-origin.ts';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { unknownPasswordHash } from '../links/fields/passwords.ts';
 import { newLinksService } from '../links/links.ts';
 import type { LinksService } from '../links/links.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
@@ -99,6 +100,23 @@ describe('a row whose code is in use', () => {
     expect(await one({ code: 'a', url, title: 'T', clicks: 2 })).toMatchObject(
       result('exists', 'owner, title, clicks'),
     );
+  });
+
+  test('leaves the link of a row with an unknown password protected, even after it is enabled', async () => {
+    const row = { code: 'a', url, hasPassword: true };
+    await one(row);
+    for (const how of [{}, update]) expect(await one(row, how)).toMatchObject({ status: 'exists' });
+    await links.update('a', { disabled: false }, options);
+    expect(await get('a')).toMatchObject({ disabled: false, passwordHash: unknownPasswordHash });
+    expect(await one(row, update)).toMatchObject({ status: 'exists' });
+  });
+
+  test('finds the link of such a row if it is only disabled, and protects it in an update', async () => {
+    await one({ code: 'a', url, disabled: true });
+    const row = { code: 'a', url, hasPassword: true };
+    expect(await one(row)).toMatchObject({ status: 'exists' });
+    expect(await one(row, update)).toMatchObject({ status: 'updated', differences: ['password'] });
+    expect(await get('a')).toMatchObject({ disabled: true, passwordHash: unknownPasswordHash });
   });
 
   test('accepts the password that was set in place of an unknown one', async () => {

@@ -21,6 +21,7 @@ import { checkNewCode } from '../links/fields/link-codes.ts';
 import { domainNameOf } from '../links/fields/link-domains.ts';
 import { anonymousCreatorId, checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
+import { unknownPasswordHash } from '../links/fields/passwords.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
@@ -33,7 +34,8 @@ export interface ImportedState extends Omit<LinkAttributeChanges, 'origin' | 'im
   readonly expiresAtMs?: number | undefined;
   readonly disabled?: boolean | undefined;
   /**
-   * Whether the link had a password. If this is true and `passwordHash` is missing, the link is imported as disabled.
+   * Whether the link had a password. If this is true and `passwordHash` is missing, the link is imported as disabled,
+   * with a hash that no password matches.
    */
   readonly hasPassword?: boolean | undefined;
 }
@@ -161,6 +163,7 @@ function linkOf(
     createRevision: 0,
     revision: 0,
     ...(attributes && attributesOf(attributes)),
+    ...(lacksHash(state) && { passwordHash: unknownPasswordHash }),
   };
 }
 

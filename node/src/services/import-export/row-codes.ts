@@ -13,6 +13,7 @@ import type { WantedLink } from '../links/reuse/link-identity.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import { truncated } from './fit-descriptions.ts';
 import type { ImportOptions, LiveRow } from './import-plan.ts';
+import { lacksHash } from './imported-link.ts';
 
 const hashedRestrictions = ['disabled', 'expiresAtMs', 'validFromMs', 'passwordHash', 'maxVisits'] as const;
 const unhashedOptions = ['forwardPath', 'urlTemplate', 'redirectStatus', 'confirmVisit'] as const;
@@ -51,7 +52,8 @@ export function* contentCodes(
   const { prefix = '', codeLength = policy.codeLength } = wantedOf(row);
   // The hash omits values that can change between two exports, such as clicks.
   const { url, title, tags, notes, expiredUrl, forwardQuery, rules } = link;
-  const restrictions = hashedRestrictions.map((name) => link[name]);
+  const stated = lacksHash(given) ? { ...link, passwordHash: undefined } : link;
+  const restrictions = hashedRestrictions.map((name) => stated[name]);
   const content = [url, title, tags, notes, creatorId, expiredUrl, forwardQuery, rules, restrictions];
   // Rows with other options may have taken the numbered codes, so the last one depends on those options.
   for (const salt of [0, 1, 2, 3, unhashedOptions.map((name) => link[name])]) {

@@ -21,6 +21,9 @@ const hashPrefix = 'scrypt$14$8$1$';
 const hashPattern = /^scrypt\$14\$8\$1\$([\da-f]{32})\$([\da-f]{64})$/;
 const saltBytes = 16;
 
+/** Protects a link whose password is unknown. No password derives a key of zeros. */
+export const unknownPasswordHash = `${hashPrefix}${'0'.repeat(32)}$${'0'.repeat(64)}`;
+
 /** Normalizes a typed password, because keyboards may add trailing spaces and encode accents in different ways. */
 function normalize(password: string): string {
   return password.trim().normalize('NFC');
