@@ -433,7 +433,7 @@ export interface Methods {
     /** Last day, inclusive. Defaults to today. */
     readonly to?: string | undefined;
   }, options?: CallOptions) => Promise<LinkActivity>;
-  /** Share the statistics of a link, tag or campaign. Only the caller can get the token again, with includeTokens in the list of reports. The report works while the caller may change its links. A signed token cannot create one. */
+  /** Share the statistics of a link, tag or campaign. Only the caller can get the token again, with includeTokens in the list of reports. The report works while the caller may change its links. A signed token cannot create one. If there are several domains, and the matching links are not on exactly one, specify domain or allDomains. */
   readonly createSharedReport: (input: {
     readonly body: Loose<NewSharedReport>;
   }, options?: CallOptions) => Promise<CreatedSharedReport>;
@@ -3198,8 +3198,10 @@ export interface NewSharedReport {
   readonly utmCampaign?: string;
   /** The report covers all links that creatorId, domain or both select when it is read. */
   readonly allLinks?: boolean;
-  /** Only links on this domain, given by any of its hosts or as default. The limit follows a rename. */
+  /** Only links on this domain, given by any of its hosts or as default. The limit follows a rename. Defaults to the only domain that has matching links. */
   readonly domain?: string;
+  /** The report covers the matching links of every domain, also of those that are added later. */
+  readonly allDomains?: boolean;
   /** The heading of the page. */
   readonly title?: string;
   /** The page has the name, logo and color of this domain, which must be default or have one of the links. Otherwise it has those of the domain that has all of the links, or else of the default domain. */
@@ -3494,6 +3496,8 @@ export interface ReportDomains {
     readonly name: string;
     readonly links: number;
   }>;
+  /** The domain to which a new report is limited by default. Absent if it needs domain or allDomains. */
+  readonly defaultLimit?: string;
   /** Always true: a report can be limited to a domain. */
   readonly canLimit: boolean;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { allPages } from './all-pages.ts';
 import type { CreatedSharedReport, Methods, ReportDomains, SharedReport } from './api.gen.ts';
+import { defaultDomain } from './codes.ts';
 
 interface ReportQuery extends Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign', string | undefined>>> {
   readonly includeTokens?: boolean | undefined;
@@ -61,5 +62,6 @@ export function reportSubject({
   domain,
 }: Pick<SharedReport, 'code' | 'tag' | 'utmCampaign' | 'domain'>): string {
   const links = code ?? (tag && `tag ${tag}`) ?? (utmCampaign && `campaign ${utmCampaign}`) ?? 'all links';
-  return domain === undefined ? links : `${links} on the domain ${domain}`;
+  if (domain === undefined) return links;
+  return domain === defaultDomain ? `${links} on the default domain` : `${links} on the domain ${domain}`;
 }

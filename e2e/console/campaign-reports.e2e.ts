@@ -60,6 +60,7 @@ test('a chip opens its campaign, whose report has the chosen brand and a URL tha
   });
   await page.getByRole('link', { name: 'Launch', exact: true }).click();
   await press(page, 'Share');
+  await field(page, 'Domain').selectOption('All domains');
   await field(page, 'Brand').selectOption('cafe.example');
   await capture(page, 'report-brand', 'Covers 3 links');
   await press(page, 'Create URL');

@@ -279,7 +279,7 @@ test("a contributor sees what a campaign's report covers, and its reader gets th
   const page = await site.open(`/overview?${view}`, { timezoneId: 'Asia/Tokyo' });
   await signIn(page, token);
   await press(page, 'Share');
-  await expectText(page, 'Covers 1 link with 7 clicks. Your screen shows 2 links with 57 clicks.');
+  await expectText(page, 'Covers 1 link with 8 clicks. Your screen shows 2 links with 57 clicks.');
   await field(page, 'Links of').selectOption({ index: 1 });
   await expectText(page, 'Covers 0 links');
   await field(page, 'Links of').selectOption('Team brand (1 link)');

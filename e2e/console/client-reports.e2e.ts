@@ -41,7 +41,9 @@ async function createUrl(page: Page): Promise<string> {
 test('a report is limited to the domain of its links or of the screen, and an older one can be limited', async () => {
   await site.api.putDomain({ domain: 'cafe.example', body: {} });
   await addLink('menu@cafe.example', 'advent', 1);
-  const older = await site.api.createSharedReport({ body: { utmCampaign: 'advent', title: 'Older' } });
+  const older = await site.api.createSharedReport({
+    body: { utmCampaign: 'advent', title: 'Older', allDomains: true },
+  });
   await expectLinks(older.token, ['menu@cafe.example']);
   const page = await site.open('/overview?utmCampaign=advent');
   await signIn(page, adminToken);
@@ -53,6 +55,9 @@ test('a report is limited to the domain of its links or of the screen, and an ol
   await expectLinks(older.token, ['loan', 'menu@cafe.example']);
   await expectLinks(ofLinks, ['menu@cafe.example']);
   await press(page, 'Share');
+  await capture(page, 'report-choose-domain', 'Covers 2 links');
+  expect(await page.getByRole('button', { name: 'Create URL' }).isDisabled()).toBe(true);
+  await page.getByLabel('Domain', { exact: true }).selectOption('All domains');
   await expectText(page, 'Readers see the matching links of every domain');
   const row = page.getByRole('listitem').filter({ hasText: 'Older' });
   await row.getByRole('button', { name: 'Domain' }).click();
@@ -61,6 +66,11 @@ test('a report is limited to the domain of its links or of the screen, and an ol
   await press(page, 'Save and keep the URL');
   await row.getByText('cafe.example only').waitFor();
   await expectLinks(older.token, ['menu@cafe.example']);
+
+  await page.goto('console/#/overview?utmCampaign=advent&utmSource=unused');
+  await page.reload();
+  await press(page, 'Share');
+  await capture(page, 'report-removable-filter', 'Covers 2 links with 22 clicks. Your screen shows 0 links');
 
   await page.goto('console/#/overview?domain=default');
   await page.reload();
@@ -73,7 +83,7 @@ test('a report is in the language of its reader, who can switch it, also on pape
   expect(languages.map(([code]) => code).toSorted()).toEqual(Object.keys(translations).toSorted());
   // The titles wrap, so the list does not fit on the first printed page.
   for (let i = 1; i <= 15; i++) await addLink(`2027-${i}`, '2027', i * 100, '2027 '.repeat(10));
-  const { token } = await site.api.createSharedReport({ body: { utmCampaign: '2027' } });
+  const { token } = await site.api.createSharedReport({ body: { utmCampaign: '2027', domain: 'default' } });
   const page = await site.open(`/shared/${token}?tz=UTC`, { locale: 'de-DE' });
   await capture(page, 'report-german', '24.000');
   for (const text of ['Kampagne „2027“', 'Österreich', '15 Bot-Aufrufe', 'maschinell']) await expectText(page, text);

@@ -91,7 +91,7 @@ test('the link list, analytics and link screens pass the accessibility checks', 
   await page.goto('console/#/overview?tag=marketing&country=DE');
   await capture(page, 'analytics-filtered', 'Without filters');
   await press(page, 'Share');
-  await capture(page, 'new-report', 'as on your screen');
+  await capture(page, 'new-report', 'readers can remove them');
   await press(page, 'Create URL');
   await capture(page, 'share-statistics', 'No expiry');
   const shared = await page.getByRole('dialog').getByRole('status').getByRole('code').innerText();

@@ -117,7 +117,7 @@ export const sharedReportOperations = {
     method: 'POST',
     summary: 'Share the statistics of a link, tag or campaign',
     description:
-      'Only the caller can get the token again, with includeTokens in the list of reports. The report works while the caller may change its links. A signed token cannot create one.',
+      'Only the caller can get the token again, with includeTokens in the list of reports. The report works while the caller may change its links. A signed token cannot create one. If there are several domains, and the matching links are not on exactly one, specify domain or allDomains.',
     body: z
       .strictObject({
         code: code.describe('The link to share. Specify code, allLinks, or one or both of tag and utmCampaign.'),
@@ -128,8 +128,12 @@ export const sharedReportOperations = {
           .optional()
           .describe('The report covers all links that creatorId, domain or both select when it is read.'),
         domain: domain.describe(
-          'Only links on this domain, given by any of its hosts or as default. The limit follows a rename.',
+          'Only links on this domain, given by any of its hosts or as default. The limit follows a rename. Defaults to the only domain that has matching links.',
         ),
+        allDomains: z
+          .boolean()
+          .optional()
+          .describe('The report covers the matching links of every domain, also of those that are added later.'),
         title: z
           .string()
           .trim()
@@ -166,7 +170,7 @@ export const sharedReportOperations = {
         })
         .meta({ id: 'CreatedSharedReport' }),
     },
-    errors: ['notFound', 'gone', 'preconditionFailed'],
+    errors: ['notFound', 'gone', 'preconditionFailed', 'searchDisabled'],
     access: 'api',
     permissions: () => sharingPermissions,
     isAtMostOnce: true,
@@ -216,6 +220,12 @@ export const sharedReportOperations = {
       schema: z
         .object({
           domains: z.array(z.object({ name: z.string(), links: positive })),
+          defaultLimit: z
+            .string()
+            .optional()
+            .describe(
+              'The domain to which a new report is limited by default. Absent if it needs domain or allDomains.',
+            ),
           canLimit: z.boolean().describe('Always true: a report can be limited to a domain.'),
         })
         .meta({ id: 'ReportDomains' }),

@@ -50,7 +50,7 @@ export function NewReport({
   const [pickedBrand, setPickedBrand] = useState<string>();
   const [days, setDays] = useState<number>(0);
   const [isFixed, setFixed] = useState(presetOf(params) !== 'all');
-  const { preview, choice, setChoice, domain, setDomain, canLimit } = useSelection(subject);
+  const { preview, choice, setChoice, domain, setDomain, canLimit, needsChoice } = useSelection(subject);
   const { screen, choices = [] } = preview.data ?? {};
   const allDomains = useDomains().map(({ name }) => name);
   const brands = [defaultDomain, ...(domain === undefined ? (choice?.domains ?? allDomains) : [domain])];
@@ -67,6 +67,7 @@ export function NewReport({
       title: title.trim() || undefined,
       expiresAt,
       domain,
+      allDomains: (canLimit && domain === undefined) || undefined,
       brandDomain,
       view: new URLSearchParams(view).toString() || undefined,
     };
@@ -88,7 +89,7 @@ export function NewReport({
       {choice && subject.code === undefined && (
         <Select label="Links of" value={choice} options={owners} readOnly={owners.length === 1} onChange={setChoice} />
       )}
-      {canLimit && <LimitSelect value={domain} onChange={setDomain} />}
+      {canLimit && <LimitSelect value={needsChoice ? null : domain} onChange={setDomain} />}
       {subject.code === undefined && <BrandSelect brands={brands} value={brandDomain} onChange={setPickedBrand} />}
       <div class="new-report">
         <Select label="Opens with" value={isFixed} options={periodOptions(params)} onChange={setFixed} />
@@ -98,14 +99,14 @@ export function NewReport({
       <ReaderAccess subject={subject} />
       <SignInCondition creatorId={creatorId} days={days} />
       <ErrorNotice error={error ?? preview.error} />
-      <Button variant="primary" icon="plus" isBusy={isBusy} disabled={preview.isLoading}>
+      <Button variant="primary" icon="plus" isBusy={isBusy} disabled={preview.isLoading || needsChoice}>
         Create URL
       </Button>
     </form>
   );
 }
 
-/** The limit defaults to the domain that the screen is filtered by, or else to the only one that has matching links. */
+/** The limit defaults to the domain that the screen is filtered by, or else to the node's default, if it has one. */
 function useSelection(subject: Subject) {
   const { params } = route.value;
   const [picked, setChoice] = useState<Choice>();
@@ -115,9 +116,10 @@ function useSelection(subject: Subject) {
   const { choices = [] } = preview.data ?? {};
   const choice = choices.find(({ creatorId }) => picked && creatorId === picked.creatorId) ?? choices[0];
   const canLimit = subject.code === undefined;
-  const common = pickedLimit === undefined && choice?.domains?.length === 1 ? choice.domains[0] : undefined;
-  const setDomain = (domain: string | undefined): void => setPickedLimit({ domain });
-  return { preview, choice, setChoice, canLimit, domain: canLimit ? (limit ?? common) : undefined, setDomain };
+  const domain = canLimit ? (pickedLimit ?? { domain: limit ?? choice?.defaultLimit }).domain : undefined;
+  const needsChoice = canLimit && pickedLimit === undefined && domain === undefined;
+  const setDomain = (name: string | undefined): void => setPickedLimit({ domain: name });
+  return { preview, choice, setChoice, canLimit, domain, needsChoice, setDomain };
 }
 
 function periodOptions(params: URLSearchParams): readonly (readonly [isFixed: boolean, label: string])[] {
@@ -139,18 +141,23 @@ function Coverage({
   readonly domain: string | undefined;
   readonly screen: Omit<Choice, 'creatorId'>;
 }): VNode {
-  const { domain: screenDomain, ...others } = filtersOf(route.value.params, subject).dropped;
+  const divided = filtersOf(route.value.params, subject);
+  const { domain: screenDomain, ...others } = divided.dropped;
+  const isFiltered = Object.keys(divided.kept).length > 0;
   const [dropped] = Object.keys(others) as FilterName[];
   const isOtherDomain = (screenDomain ?? domain) !== domain;
   const isOtherOwner = (subject.creatorId ?? choice.creatorId) !== choice.creatorId;
   const covered = `Covers ${choice.isComplete ? '' : 'at least '}${plural(choice.links, 'link')} with ${plural(choice.clicks, 'click')}`;
   // Clicks arrive between the queries, so they decide only if the links were too many to count.
   const isSame = choice.links === screen.links && (screen.isComplete || choice.clicks === screen.clicks);
-  if (!dropped && !isOtherOwner && !isOtherDomain && isSame) return <p>{covered}, as on your screen.</p>;
+  const removable = 'The report opens with your filters, but readers can remove them.';
+  if (!dropped && !isOtherOwner && !isOtherDomain && isSame)
+    return <p>{isFiltered ? `${covered}. ${removable}` : `${covered}, as on your screen.`}</p>;
   const excluded = [choice.creatorId !== undefined && 'owners', domain && 'domains'].filter(Boolean).join(' and ');
   return (
     <Notice tone="warn">
       {covered}. Your screen shows {plural(screen.links, 'link')} with {plural(screen.clicks, 'click')}.{' '}
+      {isFiltered && `${removable} `}
       {dropped && `A report cannot keep the filter by ${filters[dropped].title.toLowerCase()}. `}
       {subject.code === undefined &&
         `The report leaves out ${excluded === '' ? '' : `the links of other ${excluded}, and `}blocked links.`}

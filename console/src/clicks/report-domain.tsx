@@ -20,22 +20,30 @@ function optionsOf(names: readonly (string | undefined)[]): readonly (readonly [
   return [...new Set(names)].filter((name) => name !== undefined).map((name) => [name, domainLabel(name)]);
 }
 
-export function LimitSelect({ value, onChange }: DomainProps): VNode {
+/** The value is undefined for all domains, and null until the sender has chosen. */
+export function LimitSelect({
+  value,
+  onChange,
+}: Pick<DomainProps, 'onChange'> & { readonly value: string | undefined | null }): VNode {
   // The value may be a domain that has been removed.
-  const names = [defaultDomain, ...useDomains().map(({ name }) => name), value];
+  const names = [defaultDomain, ...useDomains().map(({ name }) => name), value ?? undefined];
+  const prompt = value === null ? [[null, 'Choose a domain'] as const] : [];
   return (
-    <Select
+    <Select<string | undefined | null>
       label="Domain"
-      hint={
-        value === undefined
-          ? 'Readers see the matching links of every domain, also those that are added later.'
-          : 'Readers never see the links of other domains.'
-      }
-      options={[[undefined, 'All domains'], ...optionsOf(names)]}
+      hint={limitHint(value)}
+      options={[...prompt, ...optionsOf(names), [undefined, 'All domains']]}
       value={value}
-      onChange={onChange}
+      onChange={(name) => onChange(name ?? undefined)}
     />
   );
+}
+
+function limitHint(value: string | undefined | null): string {
+  if (value === null) return 'Choose the domain whose links readers may see.';
+  return value === undefined
+    ? 'Readers see the matching links of every domain, also those that are added later.'
+    : 'Readers never see the links of other domains.';
 }
 
 /** Renders nothing if only the default domain's brand is possible. */

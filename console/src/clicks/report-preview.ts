@@ -15,11 +15,14 @@ interface Counts {
   readonly isComplete: boolean;
 }
 
+/** The counts are without the screen's filters, which a reader can remove. */
 export interface Choice extends Counts {
   /** Undefined for all owners. */
   readonly creatorId: string | undefined;
   /** The domains of the owner's matching links. Undefined for the report of one link. */
   readonly domains?: readonly string[] | undefined;
+  /** The domain to which the node limits their report by default. */
+  readonly defaultLimit?: string | undefined;
 }
 
 interface Preview {
@@ -28,7 +31,7 @@ interface Preview {
   readonly choices: readonly Choice[];
 }
 
-/** Each owner costs two queries. */
+/** Each owner costs up to three queries. */
 const ownersMax = 10;
 
 /** Divides the other filters of the screen into those that the page of a report has, and those that it lacks. */
@@ -57,16 +60,19 @@ export async function loadPreview(
   if (subject.code !== undefined) {
     // Unlike the link itself, its history is readable after its expiry.
     const { versions } = await api.linkHistory({ code: subject.code }, options);
-    return { screen, choices: [{ creatorId: versions[0]?.link.creatorId, ...(await count(kept)) }] };
+    return { screen, choices: [{ creatorId: versions[0]?.link.creatorId, ...(await count({})) }] };
   }
-  const choices: Choice[] = [];
+  const choices: (Choice & { readonly shownLinks: number })[] = [];
   for (const creatorId of ownersFor(subject, await ownOwners(options), limit)) {
     const { tag, utmCampaign } = subject;
-    const { domains } = await api.listReportDomains({ tag, utmCampaign, creatorId }, options);
-    const counts = await count(kept, { creatorId, domain: limit, excludeBlocked: true });
-    choices.push({ creatorId, domains: domains.map(({ name }) => name), ...counts });
+    const { domains, defaultLimit } = await api.listReportDomains({ tag, utmCampaign, creatorId }, options);
+    const boundary = { creatorId, domain: limit, excludeBlocked: true };
+    const counts = await count({}, boundary);
+    const shown = Object.keys(kept).length === 0 ? counts : await count(kept, boundary);
+    const names = domains.map(({ name }) => name);
+    choices.push({ creatorId, domains: names, defaultLimit, ...counts, shownLinks: shown.links });
   }
-  return { screen, choices: choices.toSorted((a, b) => b.links - a.links) };
+  return { screen, choices: choices.toSorted((a, b) => b.shownLinks - a.shownLinks) };
 }
 
 function ownersFor(

@@ -64,7 +64,8 @@ export const partialUpdates: Partial<Record<keyof Api.Methods, PartialUpdate>> =
     changes: { organization: 'After' },
   },
   updateSharedReport: {
-    create: async (api, title) => (await api.createSharedReport({ body: { tag: 'before', title, expiresAt } })).id,
+    create: async (api, title) =>
+      (await api.createSharedReport({ body: { tag: 'before', domain: 'default', title, expiresAt } })).id,
     read: async (api, id) => (await api.listSharedReports()).reports.find((report) => report.id === id),
     changes: { tag: 'after' },
   },

@@ -49,10 +49,15 @@ async function shareReport(turn: Turn): Promise<void> {
       : undefined,
     link: code === undefined ? undefined : { subject: { code }, args: [code] },
   });
-  const { body } = await turn.send({ createSharedReport: { body: subject }, 'shortlink report share': args });
+  // The default limit depends on how far the search index has got.
+  const domain = turn.hasRelease('0.10') && !('code' in subject) ? 'default' : undefined;
+  const { body } = await turn.send({
+    createSharedReport: { body: { ...subject, domain } },
+    'shortlink report share': domain === undefined ? args : [...args, '--domain', domain],
+  });
   const observe = readerOf(turn, body);
   const parent = body.keyId === undefined ? undefined : actor;
-  await issueByCaller(turn, { kind: 'report', id: body.id, parent, isTemporary: 'code' in subject, observe });
+  await issueByCaller(turn, { kind: 'report', id: body.id, domain, parent, isTemporary: 'code' in subject, observe });
 }
 
 async function shareDomain(turn: Turn): Promise<void> {

@@ -87,13 +87,8 @@ export async function linksByDomain(
   selection: Selection,
   options: ClickOptions,
 ): Promise<readonly DomainLinks[]> {
-  const { domains = [], retiredHosts = [] } = dependencies.shards.map() ?? {};
-  const candidates = new Set([
-    (await firstDomain(dependencies, selection, options)) ?? defaultDomain,
-    defaultDomain,
-    ...domains.map(({ name }) => name),
-    ...retiredHosts.map(({ domain }) => domain),
-  ]);
+  const likeliest = (await firstDomain(dependencies, selection, options)) ?? defaultDomain;
+  const candidates = new Set([likeliest, ...knownDomains(dependencies)]);
   const found: DomainLinks[] = [];
   let remaining = await countLinks(dependencies, selection, options);
   for (const name of candidates) {
@@ -103,6 +98,18 @@ export async function linksByDomain(
     remaining -= links;
   }
   return found.toSorted((a, b) => b.links - a.links);
+}
+
+/** Includes the removed domains, which keep their links. */
+export function knownDomains({ shards }: SelectionDependencies): ReadonlySet<string> {
+  const { domains = [], retiredHosts = [] } = shards.map() ?? {};
+  return new Set([defaultDomain, ...domains.map(({ name }) => name), ...retiredHosts.map(({ domain }) => domain)]);
+}
+
+/** Returns the domain to which a new report is limited by default, or undefined if its sender must choose. */
+export function defaultLimit(dependencies: SelectionDependencies, found: readonly DomainLinks[]): string | undefined {
+  if (knownDomains(dependencies).size === 1) return defaultDomain;
+  return found.length === 1 ? found[0]?.name : undefined;
 }
 
 function withoutBlocked(dependencies: SelectionDependencies): SelectionDependencies {

@@ -20,7 +20,16 @@ import type { WriteOptions } from '../shared/dependencies.ts';
 import { foreignLink } from '../shared/result-errors.ts';
 import { checkBrand, siteOfReport, withDomain } from './report-brand.ts';
 import type { BrandDependencies } from './report-brand.ts';
-import { covers, isAlike, isOwnedBy, linksByDomain, normalized, selectorOf } from './report-selection.ts';
+import {
+  covers,
+  defaultLimit,
+  isAlike,
+  isOwnedBy,
+  knownDomains,
+  linksByDomain,
+  normalized,
+  selectorOf,
+} from './report-selection.ts';
 import type { DomainLinks, Selection } from './report-selection.ts';
 import { ReportTokens } from './report-tokens.ts';
 import type { TokenDependencies } from './report-tokens.ts';
@@ -31,6 +40,7 @@ interface NewReport extends Selection, Pick<Report, 'issuerId' | 'title' | 'bran
   /** Who can get the token again. */
   readonly identity?: string | undefined;
   readonly allLinks?: boolean | undefined;
+  readonly allDomains?: boolean | undefined;
   readonly expiresAtMs?: number | undefined;
 }
 
@@ -70,14 +80,18 @@ export class SharedReports {
   }
 
   async create(
-    { expiresAtMs, issuerId, identity, title, brandDomain, view, ...request }: NewReport,
+    { expiresAtMs, issuerId, identity, title, brandDomain, view, allDomains = false, ...request }: NewReport,
     options: Options,
   ): Promise<{ readonly report: StoredReport; readonly token: string }> {
     const dependencies = this.#dependencies;
     const call = { deadlineMs: options.deadlineMs, actor: options.actor };
     const createdAtMs = dependencies.clock.nowMs();
     if (expiresAtMs !== undefined) checkExpiry(expiresAtMs, createdAtMs);
-    const selection = await this.#selectionOf(request, options);
+    if (allDomains && request.domain !== undefined)
+      throw new ServiceError('invalid', 'specify either domain or allDomains, not both', { field: 'allDomains' });
+    const requested = await this.#selectionOf(request, options);
+    const isBounded = allDomains || (requested.code ?? requested.domain) !== undefined;
+    const selection = isBounded ? requested : { ...requested, domain: await this.#defaultLimit(requested, call) };
     if (brandDomain !== undefined) await checkBrand(dependencies, selection, brandDomain, call);
     const id = newReportId(dependencies, selection);
     const isDerived = identity !== undefined;
@@ -262,9 +276,23 @@ export class SharedReports {
   async domainsOf(
     { creatorId, ...subject }: Omit<Selection, 'code' | 'domain'>,
     { deadlineMs, ifCreator }: Options,
-  ): Promise<readonly DomainLinks[]> {
+  ): Promise<{ readonly domains: readonly DomainLinks[]; readonly defaultLimit: string | undefined }> {
     const selection = { ...normalized(subject), creatorId };
-    return linksByDomain(this.#dependencies, selection, { deadlineMs, ifCreator });
+    const domains = await linksByDomain(this.#dependencies, selection, { deadlineMs, ifCreator });
+    return { domains, defaultLimit: defaultLimit(this.#dependencies, domains) };
+  }
+
+  /** A report also covers links that match later, which on another domain may be those of another client. */
+  async #defaultLimit(selection: Selection, options: CallOptions): Promise<string> {
+    const dependencies = this.#dependencies;
+    // With one domain, the result does not depend on search.
+    const found = knownDomains(dependencies).size === 1 ? [] : await linksByDomain(dependencies, selection, options);
+    const limit = defaultLimit(dependencies, found);
+    if (limit !== undefined) return limit;
+    const names = found.map(({ name }) => name).join(', ');
+    const cause = found.length === 0 ? 'no link matches yet' : `the links are on several domains (${names})`;
+    const message = `${cause}; choose the domain that readers may see, or share all domains`;
+    throw new ServiceError('preconditionFailed', message, { field: 'domain' });
   }
 
   /** `query` can only narrow the report, because the click service sees no link that the report does not cover. */

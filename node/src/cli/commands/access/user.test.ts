@@ -81,7 +81,9 @@ test.each(['disable', 'delete'])('%s revokes personal reports permanently, and l
     await share('bob', { token: adminToken }),
   ];
   const { out } = await run(`user ${verb} ${id}`);
-  expect(out.match(/^report +\w+ .*\)/gm)).toEqual([expect.stringContaining('tag sale (team:ops)')]);
+  expect(out.match(/^report +\w+ .*\)/gm)).toEqual([
+    expect.stringContaining('tag sale on the default domain (team:ops)'),
+  ]);
   expect(await Promise.all(tokens.map(statusOf))).toEqual([404, 404, 404, 200]);
   if (verb === 'disable') await run(`user enable ${id}`);
   await signedIn(api, 'ann', ['editors']);

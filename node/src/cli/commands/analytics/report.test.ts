@@ -33,7 +33,7 @@ test('report share puts the period in the URL, warns about an empty report, and 
   const { out, err } = await run(`${share} --title March --time-zone Europe/Berlin`);
   expect(out.split('?')[1]).toBe('days=custom&from=2026-03-01&to=2026-03-31&tz=Europe%2FBerlin');
   expect(err).toContain('warning: the report covers 0 of 1 matching link');
-  expect((await run('report list --utm-campaign sale')).out).toMatch(/^.*\n.* sale +March$/);
+  expect((await run('report list --utm-campaign sale')).out).toMatch(/^.*\n.* sale +March +default$/);
 });
 
 test('user disable --keep-reports takes over active reports, and report update a suspended one', async () => {
@@ -49,8 +49,8 @@ test('user disable --keep-reports takes over active reports, and report update a
   await ann.revokePersonalKey({ id: key.id });
 
   const { err } = await run(`user disable ${email} --keep-reports`);
-  expect(err).toContain(`took over the report ${active.id} of tag spring (all owners)`);
-  expect(err).toContain('all links (team:sales), because it is suspended');
+  expect(err).toContain(`took over the report ${active.id} of tag spring on the default domain (all owners)`);
+  expect(err).toContain('all links on the default domain (team:sales), because it is suspended');
   expect([await read(active), await read(suspended)]).toEqual([200, 404]);
   await run(`report update ${url} --take-over`);
   expect(await read(suspended)).toBe(200);
@@ -78,7 +78,11 @@ test('report list shows which reports span several domains, and report update li
   await admin.putDomain({ domain: 'cafe.example', body: {} });
   for (const code of ['a', 'b@cafe.example', 'c@cafe.example'])
     await admin.createLink({ body: { code, url: 'https://example.com/', tags: ['advent'] } });
-  const { out: url, err } = await run('report share --tag advent');
+  expect(await run('report share --tag advent')).toMatchObject({
+    exitCode: exitCodes.usage.code,
+    err: expect.stringContaining('pass --domain HOST or --all-domains'),
+  });
+  const { out: url, err } = await run('report share --tag advent --all-domains');
   expect(err).toContain('several domains (cafe.example, default)');
   expect((await run('report list')).out).toMatch(/ several: cafe.example, default$/);
   expect((await run(`report update ${url} --domain https://Cafe.example/`)).err).toBe(

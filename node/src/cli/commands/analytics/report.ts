@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shares the click statistics of some links with someone who has no account (`shortlink report …`).
+import { ShortlinkError } from '@shortlink/client/errors.ts';
 import type { CreatedSharedReport, Methods, SharedReport } from '@shortlink/client/api.gen.ts';
 import { allSharedReports, reportUrl, spannedDomains } from '@shortlink/client/shared-reports.ts';
 import { command } from '@shortlink/common/cli/command.ts';
@@ -31,7 +32,12 @@ export const reportShare = command({
     tag: { kind: 'string', unit: 'TAG', help: 'Share the links with this tag instead of one link.' },
     'utm-campaign': { kind: 'string', unit: 'VALUE', help: 'Share this utm_campaign instead of one link.' },
     'all-links': { kind: 'bool', default: false, help: 'Share all links of --creator-id, --team or --domain.' },
-    domain: { kind: 'string', unit: 'HOST', help: 'Only links on this domain, which may be default.' },
+    domain: {
+      kind: 'string',
+      unit: 'HOST',
+      help: 'Only links on this domain, which may be default. Defaults to the only one that has matching links.',
+    },
+    'all-domains': { kind: 'bool', default: false, help: 'Share the matching links of every domain.' },
     title: { kind: 'string', unit: 'TEXT', help: 'The heading of the page.' },
     'brand-domain': {
       kind: 'string',
@@ -60,9 +66,13 @@ export const reportShare = command({
     const allLinks = flags['all-links'] || undefined;
     const creatorId = flags['creator-id'] ?? (allLinks && flags.team ? `team:${flags.team}` : undefined);
     const subject = { code, tag: flags.tag, utmCampaign: flags['utm-campaign'], allLinks, domain: flags.domain };
-    const body = { ...subject, title: flags.title, creatorId, expiresAt: expiryOf(flags) };
-    const report = await client.createSharedReport({
-      body: { ...body, brandDomain: flags['brand-domain'], view: view || undefined },
+    const page = { title: flags.title, brandDomain: flags['brand-domain'], view: view || undefined };
+    const allDomains = flags['all-domains'] || undefined;
+    const body = { ...subject, ...page, allDomains, creatorId, expiresAt: expiryOf(flags) };
+    const report = await client.createSharedReport({ body }).catch((error: unknown) => {
+      const cause = error instanceof CliError ? error.cause : undefined;
+      if (!(cause instanceof ShortlinkError) || cause.status !== 412 || cause.field !== 'domain') throw error;
+      throw new CliError('usage', `${cause.message}: pass --domain HOST or --all-domains`, { cause });
     });
     printUrl(io, flags, report);
     await printNotes(client, io, report);

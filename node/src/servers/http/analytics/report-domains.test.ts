@@ -60,6 +60,30 @@ test.for([...subjects, { allLinks: true }])(
   },
 );
 
+test.for([...subjects, { allLinks: true, creatorId: 'ann' }])(
+  'a report of %o is limited to the only domain of its links, and otherwise needs a choice',
+  async (subject) => {
+    const { admin, share, addLink, totalOf } = await start();
+    await expect(share(subject)).rejects.toThrow('several domains');
+    expect(await admin.listReportDomains({ tag: 'advent' })).not.toHaveProperty('defaultLimit');
+    await expect(share({ ...subject, domain: cafe, allDomains: true })).rejects.toThrow('not both');
+    const unlimited = await share({ ...subject, allDomains: true });
+    for (const code of ['menu', `menu@${bank}`]) await admin.deleteLink({ code });
+    expect(await admin.listReportDomains({ tag: 'advent' })).toMatchObject({ defaultLimit: cafe });
+    const report = await share(subject);
+    await addLink(`later@${bank}`, 10);
+    expect([report.domain, await totalOf(report), await totalOf(unlimited)]).toEqual([cafe, 1, 11]);
+  },
+);
+
+test('a report without links needs a choice, unless the cluster has only one domain', async () => {
+  const { admin } = await startPeople();
+  const share = async () => admin.createSharedReport({ body: { tag: 'unused' } });
+  expect(await share()).toMatchObject({ domain: 'default' });
+  await admin.putDomain({ domain: cafe, body: {} });
+  await expect(share()).rejects.toThrow('no link matches yet');
+});
+
 test('the limit follows a rename, and not a host that passes to another domain', async () => {
   const { admin, share, addLink, open, totalOf } = await start();
   const before = await share({ tag: 'advent', domain: cafe });
@@ -78,7 +102,7 @@ test('the limit follows a rename, and not a host that passes to another domain',
 
 test('a report can be limited to a removed domain, whose links and clicks are kept', async () => {
   const { admin, share, update, totalOf } = await start();
-  const existing = await share({ tag: 'advent' });
+  const existing = await share({ tag: 'advent', allDomains: true });
   await admin.deleteDomain({ domain: cafe });
   await update(existing, { domain: cafe });
   for (const report of [existing, await share({ tag: 'advent', domain: `www.${cafe}` })])
@@ -110,7 +134,7 @@ test('an alias does not lead a limited report to another domain', async () => {
 
 test('an existing report keeps its coverage until it is limited, and then keeps its URL and loses another brand', async () => {
   const { admin, share, update, open, totalOf } = await start();
-  const report = await share({ tag: 'advent', brandDomain: bank });
+  const report = await share({ tag: 'advent', allDomains: true, brandDomain: bank });
   expect(await open(report)).toMatchObject({ total: 111, organization: bank });
   expect(await update(report, { domain: cafe })).not.toHaveProperty('brandDomain');
   expect(await open(report)).toMatchObject({ total: 1, organization: cafe });
@@ -123,7 +147,7 @@ test('an existing report keeps its coverage until it is limited, and then keeps 
 
 test('the limit outlasts a transfer, a new tag and a takeover, even one that began before it was set', async () => {
   const { api, admin, share, update, totalOf } = await start();
-  const report = await share({ tag: 'advent', creatorId: 'ann' });
+  const report = await share({ tag: 'advent', creatorId: 'ann', allDomains: true });
   const stale = await api.sharedReports.get(report.id, options);
   await update(report, { domain: cafe });
   await api.sharedReports.update(stale, { tag: 'winter' }, options);
@@ -190,7 +214,7 @@ test('the stored hash of a limited report is not that of its token', async () =>
     encode: utf8,
     decode: fromUtf8,
   });
-  const report = await share({ tag: 'advent' });
+  const report = await share({ tag: 'advent', allDomains: true });
   const hasPlainHash = async () => {
     const stored = await records.get(report.id, { ...options, consistency: 'linearizable' });
     return JSON.parse(String(stored?.value)).hash === hash('sha256', report.token);

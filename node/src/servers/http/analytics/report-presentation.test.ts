@@ -115,7 +115,7 @@ test('a report has the brand of the domain of its links, or the one that its sen
   await admin.createLink({ body: { code: 'own', url, tags: ['both', 'own'] } });
   await admin.createLink({ body: { code: 'menu@cafe.example', url: `${url}?utm_campaign=lunch`, tags: ['both'] } });
   const brandOf = async (body: NewSharedReport) => {
-    const { token } = await admin.createSharedReport({ body });
+    const { token } = await admin.createSharedReport({ body: { ...body, allDomains: true } });
     const { organization, logo, accentColor } = await admin.readSharedReport({ body: { token } });
     return { organization, logo, accentColor };
   };

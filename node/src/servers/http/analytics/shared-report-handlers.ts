@@ -76,7 +76,7 @@ export function sharedReportHandlers(
       return { reports: await Promise.all(listed), nextCursor };
     },
     listReportDomains: async (query, { options }) => ({
-      domains: await reports.domainsOf(query, options),
+      ...(await reports.domainsOf(query, options)),
       canLimit: true,
     }),
     updateSharedReport: async (input, context) => {
