@@ -83,6 +83,16 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     interfaces: ['options > node > peer.address > default changed from "0.0.0.0:8083" to none'],
   },
   {
+    step: 'A shared report does not reveal the code of a link with a visit limit',
+    histories: [
+      {
+        pattern: /: readSharedReport\(.*\) (?:topLinks|code: )/,
+        after: /option=maxVisits/,
+        example: 'createLink; addClicks; setOption option=maxVisits; shareDomain of=all',
+      },
+    ],
+  },
+  {
     step: '`auth.strictHostCheck` defaults to true',
     interfaces: ['options > node > auth.strictHostCheck > default changed from false to true'],
   },

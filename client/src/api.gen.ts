@@ -3909,8 +3909,10 @@ export interface SharedStats {
   readonly counting: boolean;
   /** True if a node is unreachable or holds clicks, so that recent clicks may be missing. */
   readonly partial: boolean;
-  /** The shared link. */
+  /** The shared link. A link with a visit limit is named neither here nor in topLinks. */
   readonly code?: string;
+  /** True for the report of one link. */
+  readonly isOfOneLink?: boolean;
   /** The current hosts of the renamed domains in the codes of this report, by domain name. */
   readonly primaryHosts?: Readonly<Record<string, string>>;
   /** The title of the report, or else of the shared link. */

@@ -83,7 +83,11 @@ export const sharedStats = clickStats
     partial: true,
   })
   .extend({
-    code: z.string().optional().describe('The shared link.'),
+    code: z
+      .string()
+      .optional()
+      .describe('The shared link. A link with a visit limit is named neither here nor in topLinks.'),
+    isOfOneLink: z.boolean().optional().describe('True for the report of one link.'),
     primaryHosts: z
       .record(z.string(), z.string())
       .optional()

@@ -170,7 +170,8 @@ function ReaderAccess({ subject }: { readonly subject: Subject }): VNode {
     <small>
       The report opens in {zoneLabel(zoneOf(route.value.params))} time. Anyone with the URL can change the period and
       filters, and sees codes, titles, and current and former UTM values
-      {subject.code === undefined && ', also of links that match later'}. Destinations and owners stay private.
+      {subject.code === undefined && ', also of links that match later'}. They can open those codes like any visitor.
+      Owners, and the codes of links with a visit limit, stay private.
     </small>
   );
 }

@@ -48,7 +48,7 @@ export function SharedPage({ token }: { readonly token: string }): VNode {
   lastReport.current = isGone ? undefined : (query.data ?? lastReport.current);
   const report = lastReport.current;
   const cardsOf = (stats: Api.ClickStats): readonly BreakdownCard[] =>
-    report?.code !== undefined
+    report?.isOfOneLink === true
       ? visitCards(stats, 4)
       : [
           { breakdowns: [linkBreakdown(stats, false)] },
@@ -146,8 +146,15 @@ function Brand({ logo, organization }: Api.SharedStats): VNode {
   );
 }
 
-function subtitleOf({ code, tag, utmCampaign, domain, isOfOneOwner }: Api.SharedStats): string {
-  if (code !== undefined) return t('Clicks on the link {link}', { link: linkName(code) });
+function subtitleOf({
+  code,
+  tag,
+  utmCampaign,
+  domain,
+  isOfOneLink,
+  isOfOneOwner,
+}: Api.SharedStats): string | undefined {
+  if (isOfOneLink) return code && t('Clicks on the link {link}', { link: linkName(code) });
   const links = t(isOfOneOwner === true || domain !== undefined ? 'selected links' : 'the links');
   return t('{clicks}, except deleted and blocked links', { clicks: scopeOf(links, tag, utmCampaign) });
 }

@@ -335,3 +335,18 @@ test('a report counts the links that it leaves out, except blocked links and tho
   vi.spyOn(api.search, 'links').mockResolvedValue({ links: [], nextCursor: undefined, complete: false });
   expect((await read(report)).body).toMatchObject({ omittedLinks: 2 });
 });
+
+test('a report counts a link with a visit limit, but reveals neither its code nor that of its alias', async () => {
+  await addLink('ticket', 'ann', 3, { maxVisits: 9 });
+  await addLink('former', 'ann', 2);
+  await api.links.update('former', { url: 'alias-of:ticket' }, options);
+  const totals: unknown[] = [];
+  for (const body of [{ tag: 'spring' }, { allLinks: true }, { code: 'ticket' }]) {
+    const { token } = (await api.request('POST', path, { ...ann, body })).body as { token: string };
+    const { body: stats } = await read({ token }, 'top=10');
+    expect(JSON.stringify(stats)).not.toMatch(/ticket|former/);
+    totals.push(stats);
+  }
+  const ofSeveral = { total: 10, topLinks: [{ code: 'poster', clicks: 5 }] };
+  expect(totals).toMatchObject([ofSeveral, ofSeveral, { total: 3, isOfOneLink: true }]);
+});

@@ -23,8 +23,26 @@ function chooseLimit(turn: Turn): { readonly name: string; readonly host: string
   return { name, host: turn.choose('by', [...new Set([name, ...hosts])]) };
 }
 
+/** Returns the clicks of a domain's links with a visit limit, which a report counts without naming them. */
+async function limitedClicks(
+  { world: { links }, connection }: Turn,
+  domain: string,
+  named: readonly Api.TopLink[],
+): Promise<number> {
+  let clicks = 0;
+  for (const link of links.all) {
+    const { code, fields } = link;
+    if (domainOf(code) !== domain || (fields.maxVisits ?? links.targetOf(link)?.fields.maxVisits) === undefined)
+      continue;
+    const stats = await connection.tryCall(root, 'getClicks', { code });
+    if (!named.some((one) => one.code === code)) clicks += stats?.period.clicks ?? 0;
+  }
+  return clicks;
+}
+
 /** Returns a function that reads a report, and checks that it shows only the clicks of its domain. */
-function readerOf({ world, connection, name }: Turn, { id, token }: Api.CreatedSharedReport): Credential['observe'] {
+function readerOf(turn: Turn, { id, token }: Api.CreatedSharedReport): Credential['observe'] {
+  const { world, connection, name } = turn;
   return async () => {
     const domain = world.people.credentials.find((one) => one.id === id)?.domain;
     const query = { ...(domain !== undefined && { top: 100 }), body: { token } };
@@ -32,7 +50,9 @@ function readerOf({ world, connection, name }: Turn, { id, token }: Api.CreatedS
     if (report !== undefined && domain !== undefined) {
       const own = (report.topLinks ?? []).filter(({ code }) => domainOf(code) === domain);
       const ownClicks = own.reduce((sum, { clicks }) => sum + clicks, 0);
-      world.require(report.period.clicks === ownClicks, `a report of ${domain} shows the clicks of another domain`);
+      const unnamed = await limitedClicks(turn, domain, own);
+      const rest = report.period.clicks - ownClicks;
+      world.require(rest >= 0 && rest <= unnamed, `a report of ${domain} shows the clicks of another domain`);
     }
     return report && { ...works, clicks: report.total };
   };

@@ -11,6 +11,7 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { normalizeUtm } from '../../ports/utm-values.ts';
 import type { ClickQuery, ClickService, ClickStats } from '../clicks/clicks.ts';
+import { targetCodeOf } from '../links/aliases/alias-targets.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
 import type { LinksService } from '../links/links.ts';
@@ -267,6 +268,13 @@ export class SharedReports {
     return link && covers(report, link) ? link : undefined;
   }
 
+  /** Whether readers may learn a link's code. With that of a limited link or its alias, they could use up its visits. */
+  async mayName(link: Link, { deadlineMs }: CallOptions): Promise<boolean> {
+    const code = targetCodeOf(link);
+    const target = code === undefined ? code : await this.#link(code, { deadlineMs }).catch(ignoreMissing);
+    return (link.maxVisits ?? target?.maxVisits) === undefined;
+  }
+
   /** Returns the visitor pages whose brand the report has. */
   async siteOf(report: Report, { deadlineMs }: CallOptions): Promise<DomainSite | undefined> {
     return siteOfReport(this.#dependencies, report, { deadlineMs });
@@ -308,8 +316,10 @@ export class SharedReports {
     const clicks = this.#dependencies.clicks.within((link) => covers(report, link));
     // An owner's own series also has the clicks of deleted, blocked and transferred links.
     const selector = codes === undefined ? { ...selectorOf(report), currentLinks: true } : { codes };
-    const stats = await clicks.stats({ ...query, ...selector, utmCampaign }, { deadlineMs }).catch(ignoreMissing);
-    if (stats === undefined) throw new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
+    const all = await clicks.stats({ ...query, ...selector, utmCampaign }, { deadlineMs }).catch(ignoreMissing);
+    if (all === undefined) throw new ServiceError('notFound', 'this link is not in the report', { field: 'codes' });
+    const isNamed = await Promise.all((all.topLinks ?? []).map(async ({ link }) => this.mayName(link, { deadlineMs })));
+    const stats = { ...all, topLinks: all.topLinks?.filter((_, i) => isNamed[i]) };
     if (report.utmCampaign === undefined || !stats.caveats.includes('totalsUnfiltered')) return stats;
     // The links may have served other campaigns, whose clicks the all-time totals would reveal.
     return { ...stats, allTime: stats.period, imported: 0, hidesTotals: true };

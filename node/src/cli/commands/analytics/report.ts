@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shares the click statistics of some links with someone who has no account (`shortlink report …`).
-import { ShortlinkError } from '@shortlink/client/errors.ts';
 import type { CreatedSharedReport, Methods, SharedReport } from '@shortlink/client/api.gen.ts';
+import { ShortlinkError } from '@shortlink/client/errors.ts';
 import { allSharedReports, reportUrl, spannedDomains } from '@shortlink/client/shared-reports.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';

@@ -51,7 +51,7 @@ export function sharedReportHandlers(
   services: Services,
   shortUrls: ShortUrls,
 ): Handlers<typeof sharedReportOperations> {
-  const { sharedReports: reports, clicks, apiUrl, brand = {} } = services;
+  const { sharedReports: reports, apiUrl } = services;
   const addressOf = ({ value: { view } }: StoredReport, token: string) => {
     const url = apiUrl ? `${apiUrl.replace(/\/+$/, '')}/console/#/shared/${token}` : undefined;
     return { token, url, view };
@@ -88,33 +88,44 @@ export function sharedReportHandlers(
       describe(context, report);
       await reports.revoke(report, context.options);
     },
-    readSharedReport: async ({ body: { token }, ...query }, { options }) => {
-      const report = await reports.open(token, options);
-      const { code, tag, utmCampaign, domain } = report;
-      const link = await reports.linkOf(report, options);
-      if ((code !== undefined && link === undefined) || (await issuerState(services, report)).status !== 'active')
-        throw noReport();
-      const site = await reports.siteOf(report, options);
-      const dated = withCalendarDates(query, clicks.nowMs());
-      const stats = await reports.stats(report, await withStoredNames(dated), options);
-      const json = statsJson(stats);
-      const codes = [code, ...(query.codes ?? []), ...(json.topLinks ?? []).map((one) => one.code)];
-      // Parsing drops the fields that the schema does not list.
-      return sharedStats.parse({
-        ...json,
-        primaryHosts: primaryHostsOf(codes, shortUrls),
-        omittedLinks: stats.coverage.overLimit?.links || undefined,
-        hidesTotals: stats.hidesTotals,
-        code,
-        tag,
-        utmCampaign,
-        domain,
-        title: report.title ?? link?.title,
-        isOfOneOwner: report.creatorId !== undefined,
-        ...brandingOf(brand, site),
-      });
-    },
+    readSharedReport: async (input, context) => readReport(services, shortUrls, input, context),
   };
+}
+
+async function readReport(
+  services: Services,
+  shortUrls: ShortUrls,
+  { body: { token }, ...query }: InputOf<typeof sharedReportOperations.readSharedReport>,
+  { options }: Context,
+): Promise<Json<typeof sharedStats>> {
+  const { sharedReports: reports, clicks, brand = {} } = services;
+  const report = await reports.open(token, options);
+  const { tag, utmCampaign, domain } = report;
+  const link = await reports.linkOf(report, options);
+  const isOfOneLink = report.code !== undefined;
+  if ((isOfOneLink && link === undefined) || (await issuerState(services, report)).status !== 'active')
+    throw noReport();
+  const code = link !== undefined && (await reports.mayName(link, options)) ? link.code : undefined;
+  const site = await reports.siteOf(report, options);
+  const dated = withCalendarDates(query, clicks.nowMs());
+  const stats = await reports.stats(report, await withStoredNames(dated), options);
+  const json = statsJson(stats);
+  const codes = [code, ...(query.codes ?? []), ...(json.topLinks ?? []).map((one) => one.code)];
+  // Parsing drops the fields that the schema does not list.
+  return sharedStats.parse({
+    ...json,
+    primaryHosts: primaryHostsOf(codes, shortUrls),
+    omittedLinks: stats.coverage.overLimit?.links || undefined,
+    hidesTotals: stats.hidesTotals,
+    code,
+    isOfOneLink: isOfOneLink || undefined,
+    tag,
+    utmCampaign,
+    domain,
+    title: report.title ?? link?.title,
+    isOfOneOwner: report.creatorId !== undefined,
+    ...brandingOf(brand, site),
+  });
 }
 
 async function createReport(
