@@ -43,7 +43,7 @@ const changeLabels: Readonly<Record<string, string>> = {
   utmCampaign: 'Campaign',
 };
 /** The sentence of a request already states these details. */
-const impliedDetails = new Set(['banned', 'blocked', 'dryRun', 'disabled']);
+const impliedDetails = new Set(['banned', 'blocked', 'dryRun', 'disabled', 'action']);
 const shownValues = 10;
 
 interface EventProps {

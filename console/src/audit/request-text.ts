@@ -45,14 +45,14 @@ const phrases: Readonly<Record<string, string>> = {
   revokeUserSessions: 'revoke all sessions of {user}',
   updateUser: 'change the account of {user}',
   mergeUser: 'merge another entry into {user}',
-  deleteUser: 'delete an account',
+  deleteUser: 'delete the account of {name}',
   createPersonalKey: 'create the personal key {name}',
   revokePersonalKey: 'revoke the personal key {name}',
   createWebhook: 'create the webhook for {receiver}',
   updateWebhook: 'change the webhook for {receiver}',
-  rotateWebhookSecret: 'rotate the secret of a webhook',
-  deleteWebhook: 'delete a webhook',
-  testWebhook: 'test a webhook',
+  rotateWebhookSecret: 'rotate the secret of the webhook for {receiver}',
+  deleteWebhook: 'delete the webhook for {receiver}',
+  testWebhook: 'test the webhook for {receiver}',
   raiseLevel: 'raise the feature level',
   removeNode: 'start removing the node {id}',
   cancelRemoveNode: 'cancel the removal of the node {id}',
@@ -129,10 +129,11 @@ function operationOf(subject: string): { operation: string; parameters: Readonly
 /** Covers the operations whose meaning depends on their body. */
 function variantOf(
   operation: string,
-  { disabled, blocked, dryRun }: Readonly<Record<string, unknown>>,
+  { disabled, blocked, dryRun, action }: Readonly<Record<string, unknown>>,
 ): string | undefined {
   if (operation === 'updateUser' && disabled !== undefined)
     return `${disabled === true ? 'disable' : 'enable'} the account of {user}`;
+  if (operation === 'updateWebhook' && typeof action === 'string') return `${action} the webhook for {receiver}`;
   if (operation !== 'blockMatchingLinks') return undefined;
   if (dryRun === true) return 'count the links of {target}';
   if (blocked === undefined) return 'process the links that match a ban';
@@ -143,6 +144,6 @@ function variantOf(
 function otherPhraseOf(subject: string): string {
   const [, method = '', kind] = /^(\w+) \S*\/scim\/v2\/(Users|Groups)/.exec(subject) ?? [];
   if (kind !== undefined)
-    return `${scimVerbs[method] ?? 'change'} the provisioned ${kind === 'Users' ? 'account {userName}' : 'group'}`;
+    return `${scimVerbs[method] ?? 'change'} the provisioned ${kind === 'Users' ? 'account {userName}' : 'group {displayName}'}`;
   return /^DELETE \S*\/tokens\//.test(subject) ? 'revoke a signed token' : 'request an administrative change';
 }

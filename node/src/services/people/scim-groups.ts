@@ -19,7 +19,7 @@ export interface GroupAttributes {
 }
 
 type Group = ScimRecord<GroupAttributes>;
-type ScimGroup = Group & { readonly id: string };
+export type ScimGroup = Group & { readonly id: string };
 
 const isGroup = hasFields<Group>({
   attributes: hasFields<GroupAttributes>({ displayName: isText, externalId: isOptional(isText) }),

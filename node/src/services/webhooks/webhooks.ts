@@ -155,12 +155,15 @@ export class Webhooks {
     return { ...(await this.#status(webhook, options)), secret: secretOf(webhook) };
   }
 
-  async delete(id: string, { deadlineMs, actor }: WriteOptions): Promise<void> {
+  /** Returns the webhook as it was. */
+  async delete(id: string, { deadlineMs, actor }: WriteOptions): Promise<Webhook> {
+    const deleted = find(await this.#records.list({ deadlineMs }), id);
     await this.#modify({ deadlineMs, actor }, (webhooks) =>
       webhooks.toSpliced(webhooks.indexOf(find(webhooks, id)), 1),
     );
     // The webhook is gone, even if its small progress record remains.
     await unlessUnavailable(this.#records.progress.delete(id, this.#optional({ deadlineMs, actor })));
+    return deleted;
   }
 
   /** A successful test also ends the backoff, because the receiver evidently works again. */

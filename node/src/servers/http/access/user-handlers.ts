@@ -67,6 +67,7 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
       const { options, describeChange } = context;
       describeChange(`${userPrefix}${id}`);
       const user = await requirePerson(stores, id, options);
+      describeChange(`${userPrefix}${id}`, { name: user.name });
       // Cleaning up a duplicate must not delete the person who has absorbed it.
       if (id !== user.id && id !== users.legacyIdAt(user.email))
         throw new ServiceError('notFound', `user ${id} has been merged into ${describePerson(user)}`);

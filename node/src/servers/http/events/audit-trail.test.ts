@@ -184,11 +184,18 @@ describe('access changes', () => {
     api = await startApi({ eventsKeepMs: 86_400_000, webhooks: new Webhooks(tools) });
     const { id } = await send<{ id: string }>('POST', 'webhooks', { url: `${url}hidden`, types: ['link.created'] });
     await send('POST', `webhooks/${id}:rotate`, { overlapSeconds: 60 });
-    expect(await changes()).toEqual(
-      [{ receiver: 'https://example.org', types: ['link.created'], paused: false }, { overlapSeconds: 60 }].map(
-        (details) => ({ target: `webhook:${id}`, details, outcome: 'ok' }),
-      ),
-    );
+    for (const paused of [true, false]) await send('PATCH', `webhooks/${id}`, { paused });
+    await send('DELETE', `webhooks/${id}`);
+    const receiver = 'https://example.org';
+    const state = { receiver, types: ['link.created'], paused: false };
+    const expected = [
+      state,
+      { receiver, overlapSeconds: 60 },
+      { ...state, paused: true, action: 'pause' },
+      { ...state, action: 'resume' },
+      { receiver },
+    ];
+    expect(await changes()).toEqual(expected.map((details) => ({ target: `webhook:${id}`, details, outcome: 'ok' })));
   });
 
   it('a failed sign-in is recorded without its token', async () => {

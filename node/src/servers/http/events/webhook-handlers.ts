@@ -22,7 +22,7 @@ export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOper
     }),
     getWebhook: async ({ id }, { options }) => webhookJson(await webhooks.get(id, options)),
     updateWebhook: async ({ id, body }, { options, describeChange }) => {
-      describeChange(webhookTarget(id));
+      describeChange(webhookTarget(id), { action: actionOf(body.paused) });
       const updated = await webhooks.update(id, body, options);
       describeChange(webhookTarget(id), webhookDetails(updated));
       return webhookJson(updated);
@@ -30,13 +30,17 @@ export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOper
     rotateWebhookSecret: async ({ id, body: { overlapSeconds } }, { options, describeChange }) => {
       describeChange(webhookTarget(id), { overlapSeconds });
       const rotated = await webhooks.rotate(id, overlapSeconds * 1000, options);
+      describeChange(webhookTarget(id), receiverOf(rotated));
       return { ...webhookJson(rotated), secret: rotated.secret };
     },
     deleteWebhook: async ({ id }, { options, describeChange }) => {
       describeChange(webhookTarget(id));
-      await webhooks.delete(id, options);
+      describeChange(webhookTarget(id), receiverOf(await webhooks.delete(id, options)));
     },
-    testWebhook: async ({ id }, { options }) => resultJson(await webhooks.test(id, options)),
+    testWebhook: async ({ id }, { options, describeChange }) => {
+      describeChange(webhookTarget(id), receiverOf(await webhooks.get(id, options)));
+      return resultJson(await webhooks.test(id, options));
+    },
   };
 }
 
@@ -45,8 +49,18 @@ function webhookTarget(id: string): string {
 }
 
 /** The path and query of a receiver's URL are often its secret. */
-function webhookDetails({ url, types, creatorId, pauseReason }: WebhookStatus): EventDetails {
-  return { receiver: new URL(url).origin, types, creatorId, paused: pauseReason !== undefined };
+function receiverOf({ url }: Pick<WebhookStatus, 'url'>): EventDetails {
+  return { receiver: new URL(url).origin };
+}
+
+function webhookDetails(found: WebhookStatus): EventDetails {
+  const { types, creatorId, pauseReason } = found;
+  return { ...receiverOf(found), types, creatorId, paused: pauseReason !== undefined };
+}
+
+function actionOf(isPaused: boolean | undefined): string | undefined {
+  if (isPaused === undefined) return undefined;
+  return isPaused ? 'pause' : 'resume';
 }
 
 export function webhookJson(found: WebhookStatus): Json<typeof webhook> {

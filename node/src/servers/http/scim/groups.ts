@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the SCIM endpoints for groups.
-import type { GroupAttributes } from '../../../services/people/scim-groups.ts';
+import type { GroupAttributes, ScimGroup } from '../../../services/people/scim-groups.ts';
 import { patched, replaced } from './changes.ts';
 import { createdResponse, resourceResponse } from './messages.ts';
 import type { ScimHandler, ScimRequest, ScimResponse, Source } from './messages.ts';
@@ -12,7 +12,9 @@ export const groupMethods: Readonly<Record<string, ScimHandler>> = {
     resourceResponse(groupSchema, await request.scimGroups.get(request.id, request.options), request),
   PUT: async (request) => updateGroup(request, () => replaced(groupSchema, request.body)),
   PATCH: async (request) => updateGroup(request, (old) => patched(groupSchema, request.body, old)),
-  DELETE: async ({ scimGroups, id, options }) => {
+  DELETE: async (request) => {
+    const { scimGroups, id, options } = request;
+    describe(request, await scimGroups.get(id, options));
     await scimGroups.delete(id, options);
     return { status: 204 };
   },
@@ -25,12 +27,18 @@ export const groupSource: Source = {
 
 export async function createGroup(request: ScimRequest): Promise<ScimResponse> {
   const group = await request.scimGroups.create(checked(replaced(groupSchema, request.body)), request.options);
+  describe(request, group);
   return createdResponse(groupSchema, group, request);
 }
 
 async function updateGroup(request: ScimRequest, change: (old: GroupAttributes) => ScimObject): Promise<ScimResponse> {
   const group = await request.scimGroups.update(request.id, (old) => checked(change(old)), request.options);
+  describe(request, group);
   return resourceResponse(groupSchema, group, request);
+}
+
+function describe({ describeChange }: ScimRequest, { id, attributes }: ScimGroup): void {
+  describeChange(`scim-group:${id}`, { displayName: attributes.displayName });
 }
 
 function checked(group: ScimObject): GroupAttributes {
