@@ -22,7 +22,9 @@ const rule = z
     languages: values.optional().describe("Language tags, compared with the visitor's preferred language."),
     countries: values
       .optional()
-      .describe('ISO 3166-1 alpha-2 codes. Requires redirect.countryFile or redirect.countryHeader.'),
+      .describe(
+        'ISO 3166-1 alpha-2 codes. Requires redirect.countryFile, or redirect.countryHeader and redirect.trustedProxies.',
+      ),
     percent: z
       .int()
       .meta({ minimum: 1, maximum: 100 })

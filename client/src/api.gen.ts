@@ -3415,7 +3415,7 @@ export interface RedirectRule {
   readonly devices?: ReadonlyArray<string>;
   /** Language tags, compared with the visitor's preferred language. */
   readonly languages?: ReadonlyArray<string>;
-  /** ISO 3166-1 alpha-2 codes. Requires redirect.countryFile or redirect.countryHeader. */
+  /** ISO 3166-1 alpha-2 codes. Requires redirect.countryFile, or redirect.countryHeader and redirect.trustedProxies. */
   readonly countries?: ReadonlyArray<string>;
   /** The share of the matching visits that the rule takes. The others continue to the next rule. */
   readonly percent?: number;

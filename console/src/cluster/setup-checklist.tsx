@@ -120,7 +120,7 @@ function stepsOf(
     {
       title: 'Count clicks by country',
       advice:
-        'Set redirect.countryFile to an unpacked database in MMDB format, or redirect.countryHeader behind a CDN.',
+        'Set redirect.countryFile to an unpacked database in MMDB format, or redirect.countryHeader and redirect.trustedProxies behind a CDN.',
       isDone: nodeSettings.hasCountryDatabase,
       guideStep: 5,
     },

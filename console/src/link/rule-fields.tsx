@@ -66,7 +66,8 @@ export function RuleFields({ label, value, onChange, error, readOnly = false, ch
         {!nodeSettings.hasCountryDatabase && rows.some(({ countries }) => countries.trim() !== '') && (
           <Notice tone="warn">
             Rules with countries never match, because the server has no country database. An administrator can set one
-            with <code>redirect.countryFile</code>, or use a CDN’s with <code>redirect.countryHeader</code>.
+            with <code>redirect.countryFile</code>, or use a CDN’s with <code>redirect.countryHeader</code> and{' '}
+            <code>redirect.trustedProxies</code>.
           </Notice>
         )}
         {!readOnly && rows.length + variants.length < maxRules && (
