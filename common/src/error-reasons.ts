@@ -7,6 +7,7 @@ export const errorReasons = {
   salvaged: 'The cluster was salvaged, and will never accept writes again.',
   unknownField: 'The node does not know the field or parameter, which may require a newer release.',
   missingGrant: 'The token lacks a grant that the request needs.',
+  missingScope: 'The token lacks the scope that the request needs.',
   indexTruncated: 'An export could lack links because of `search.maxLinks`.',
   editedHere: 'The link of an imported row was created, changed or deleted here, and the row does not reflect that.',
   codeAssigned: 'An imported row has no code, and its message only says that one was generated or reused.',

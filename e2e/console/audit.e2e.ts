@@ -53,19 +53,24 @@ test('shows, filters and exports the audit log', async () => {
   await expectText(page, 'No matching events');
 });
 
-test('an auditor sees events, teams and keys, but no control that changes them', async () => {
+test('an auditor sees events, teams, keys, domains, bans and the cluster, but no control that changes them', async () => {
   const { token } = await site.api.createApiKey({ body: { name: 'audit', role: 'auditor' } });
   await site.api.setTeam({ name: 'ops', body: { members: ['bob'] } });
+  await site.api.putBan({ kind: 'host', value: 'phish.example' });
+  await site.api.putDomain({ domain: 'audited.example', body: {} });
   const page = await site.open();
   await signIn(page, token);
   for (const [screen, text] of [
     ['Audit log', 'Role: auditor'],
     ['Teams', 'bob'],
+    ['Domains', 'audited.example'],
+    ['Cluster', 'Failures tolerated'],
+    ['Bans', 'phish.example'],
     ['API keys', 'Service keys'],
   ] as const) {
     await navigate(page, screen);
     await expectText(page, text);
-    expect(await page.getByRole('button', { name: /^(Actions for|New) / }).count()).toBe(0);
+    expect(await page.getByRole('button', { name: /^(Actions for|New|Lift|Add) / }).count()).toBe(0);
   }
   expect(await page.getByRole('link', { name: 'Webhooks' }).count()).toBe(0);
 });

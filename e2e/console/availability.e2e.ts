@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { adminToken, useSite } from './testing/site.ts';
-import { expectAccessible, expectText, field, press, shorten, signIn } from './testing/steps.ts';
+import { capture, expectAccessible, expectText, field, press, shorten, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true, nodes: 3 });
 const url = 'https://example.com/';
@@ -40,4 +41,13 @@ test('the console warns admins when one node fails, and also warns members when 
 
   site.cluster.node(1).start();
   await member.getByText('Changes unavailable').waitFor({ state: 'detached', timeout: 60_000 });
+
+  // A slow response, as while a node fails, must not delay the next one.
+  await page.route('**/api/v1/cluster', async (route) => setTimeout(1500).then(async () => route.continue()), {
+    times: 1,
+  });
+  for (let i = 0; i < 2; i++) await page.waitForRequest('**/api/v1/cluster', { timeout: 15_000 });
+  await site.cluster.node(0).kill();
+  await page.getByRole('row', { name: /^node0 Unknown/ }).waitFor();
+  await capture(page, 'cluster-unreachable', 'Could not refresh the cluster status');
 });

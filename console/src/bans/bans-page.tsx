@@ -5,6 +5,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { useOwnerNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
+import { canAdminister } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
@@ -31,15 +32,17 @@ export function BansPage(): VNode {
   return (
     <>
       <PageHeader title="Bans" subtitle="Take down every link to a host, or of an owner, and reject new ones.">
-        <Button variant="primary" icon="plus" onClick={() => setDialog(<AddBanDialog onClose={close} />)}>
-          New ban
-        </Button>
+        {canAdminister() && (
+          <Button variant="primary" icon="plus" onClick={() => setDialog(<AddBanDialog onClose={close} />)}>
+            New ban
+          </Button>
+        )}
       </PageHeader>
       <Loaded query={query} subject="bans">
         {({ bans }) =>
           bans.length === 0 ? (
             <Empty icon="block" title="No bans">
-              To take down a single link, use Block on its page.
+              {canAdminister() && 'To take down a single link, use Block on its page.'}
             </Empty>
           ) : (
             <div class="card">
@@ -48,7 +51,7 @@ export function BansPage(): VNode {
                 columns={{
                   Banned: (ban) => <strong class="breakable">{nameOf(ban)}</strong>,
                   Kind: ({ kind }) => (kind === 'host' ? 'Destination host' : 'Owner'),
-                  Actions: (ban) => actions(ban, bans),
+                  ...(canAdminister() && { Actions: (ban: Api.Ban) => actions(ban, bans) }),
                 }}
               />
             </div>

@@ -27,7 +27,9 @@ const fullText = 'Shards are out of space. Check the nodes’ disks and the obje
 
 /** Returns undefined while the availability is unknown. */
 export function useAvailability(): Api.Availability | undefined {
-  const { data, error } = useQuery('availability', async (options) => api.getAvailability({}, options));
+  const { data, error } = useQuery('availability', async (options) => api.getAvailability({}, options), {
+    everyMs: 5000,
+  });
   return error === undefined ? data : undefined;
 }
 

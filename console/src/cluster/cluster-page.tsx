@@ -22,17 +22,19 @@ interface ClusterProps {
 }
 
 const maxDrawnChunks = 200;
+const unknownStatus = ['', 'Unknown'] as const;
 const tones = { SUSPECT: 'warn', DOWN: 'bad', OUT: 'bad' } as const;
 
+async function loadCluster(options: {
+  signal: AbortSignal;
+}): Promise<Api.Cluster & { readonly availability: Api.Availability }> {
+  const [cluster, availability] = await Promise.all([api.getCluster({}, options), api.getAvailability({}, options)]);
+  const nodes = cluster.nodes.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return { ...cluster, availability, nodes };
+}
+
 export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
-  const query = useQuery('cluster', async (options) => {
-    const [cluster, availability] = await Promise.all([api.getCluster({}, options), api.getAvailability({}, options)]);
-    return {
-      ...cluster,
-      availability,
-      nodes: cluster.nodes.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
-    };
-  });
+  const query = useQuery('cluster', loadCluster, { everyMs: 2000 });
   // A separate query: listing chunks needs a quorum in every shard, and this screen matters most without one.
   const chunks = useQuery('chunks', async (options) =>
     user.role === 'admin' ? (await api.listChunks({ limit: maxDrawnChunks }, options)).shards : [],
@@ -62,13 +64,13 @@ export function ClusterPage({ user }: { readonly user: Api.Session }): VNode {
                 ))}
               </>
             )}
-            {cluster.regions !== null && (
+            {cluster.regions !== null && query.error === undefined && (
               <Card title="Regions">
                 <Regions cluster={cluster} regions={cluster.regions} />
               </Card>
             )}
             <Card title="Nodes">
-              <Nodes cluster={cluster} />
+              <Nodes cluster={cluster} isOutdated={query.error !== undefined} />
             </Card>
             {user.role === 'admin' && <Backups />}
             <Disclosure title="Details" hint="Shard leaders, the hash ring, ranges and load">
@@ -139,10 +141,10 @@ function statusOf({ liveness, isReachable }: Api.Node): readonly [tone: string, 
   if (liveness !== null && liveness !== 'ALIVE') return [tones[liveness], capitalize(liveness.toLowerCase())];
   if (isReachable === false) return ['bad', 'Unreachable'];
   if (liveness === 'ALIVE') return ['good', 'Alive'];
-  return isReachable ? ['good', 'Reachable'] : ['', 'Unknown'];
+  return isReachable ? ['good', 'Reachable'] : unknownStatus;
 }
 
-function Nodes({ cluster }: ClusterProps): VNode {
+function Nodes({ cluster, isOutdated }: ClusterProps & { readonly isOutdated: boolean }): VNode {
   const rows = cluster.nodes.map((node) => ({ ...node, usage: cluster.ring?.nodes.find(({ id }) => id === node.id) }));
   const size = (bytes: number | null | undefined): string => (typeof bytes === 'number' ? formatBytes(bytes) : '–');
   return (
@@ -151,7 +153,7 @@ function Nodes({ cluster }: ClusterProps): VNode {
       columns={{
         Node: ({ name }) => <strong>{name}</strong>,
         Status: (node) => {
-          const [tone, text] = statusOf(node);
+          const [tone, text] = isOutdated ? unknownStatus : statusOf(node);
           return <span class={`badge ${tone}`}>{node.state === 'draining' ? `${text}, draining` : text}</span>;
         },
         ...(cluster.regions !== null && { Region: ({ region }) => regionName(region) }),

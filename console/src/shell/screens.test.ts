@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { expect, test } from 'vitest';
-import { navigationOf, screenAt } from './screens.ts';
+import { navigationOf, screenAt, screens } from './screens.ts';
 import type { NavigationEntry } from './screens.ts';
 
 const member: Api.Session = { authentication: true, name: 'Ann', role: 'member', userId: 'ann', method: 'invitation' };
@@ -35,10 +35,14 @@ test.each([
   expect(screenAt(path, admin)?.label).toBe(label);
 });
 
-test('System is the current entry on its tabs, and opens the first one that the role allows', () => {
+test('System is the current entry on its tabs, and opens the first one', () => {
   const currentFor = (user: Api.Session) => entriesAt('/api-keys', user).filter(({ isCurrent }) => isCurrent);
   expect(currentFor(admin)).toMatchObject([{ label: 'System', path: '/cluster' }]);
-  expect(currentFor({ ...member, role: 'auditor' })).toMatchObject([{ label: 'System', path: '/api-keys' }]);
+});
+
+test('an auditor has every screen of an administrator that the API lets them read', () => {
+  const paths = (user: Api.Session) => screens.filter(({ isAllowed }) => isAllowed(user)).map(({ path }) => path);
+  expect(paths({ ...member, role: 'auditor' })).toEqual(paths(admin).filter((path) => path !== '/webhooks'));
 });
 
 test('a member has no administration screens', () => {

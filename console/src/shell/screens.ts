@@ -5,11 +5,11 @@ import type { Api } from '@shortlink/client';
 
 const anyone = (): boolean => true;
 const isAdmin = (user: Api.Session): boolean => user.role === 'admin';
-const editsAll = (user: Api.Session): boolean => isAdmin(user) || user.role === 'editor';
 const mayAudit = (user: Api.Session): boolean => isAdmin(user) || user.role === 'auditor';
+const seesDomains = (user: Api.Session): boolean => mayAudit(user) || user.role === 'editor';
 const isPerson = (user: Api.Session): boolean => user.userId !== undefined;
 const hasDevices = (user: Api.Session): boolean => user.method !== undefined;
-const hasScope = (user: Api.Session): boolean => user.scope !== undefined;
+const seesCluster = (user: Api.Session): boolean => mayAudit(user) || user.scope !== undefined;
 
 /**
  * `place` is where a screen is offered:
@@ -24,12 +24,12 @@ export const screens = [
   { path: '/trash', label: 'Trash', icon: 'trash', place: 'secondary', isAllowed: anyone },
   { path: '/people', label: 'People', icon: 'person', place: 'administration', isAllowed: mayAudit },
   { path: '/teams', label: 'Teams', icon: 'team', place: 'administration', isAllowed: mayAudit },
-  { path: '/domains', label: 'Domains', icon: 'globe', place: 'administration', isAllowed: editsAll },
+  { path: '/domains', label: 'Domains', icon: 'globe', place: 'administration', isAllowed: seesDomains },
   { path: '/audit', label: 'Audit log', icon: 'audit', place: 'administration', isAllowed: mayAudit },
-  { path: '/cluster', label: 'Cluster', icon: 'cluster', place: 'system', isAllowed: hasScope },
+  { path: '/cluster', label: 'Cluster', icon: 'cluster', place: 'system', isAllowed: seesCluster },
   { path: '/api-keys', label: 'API keys', icon: 'key', place: 'system', isAllowed: mayAudit },
   { path: '/webhooks', label: 'Webhooks', icon: 'webhook', place: 'system', isAllowed: isAdmin },
-  { path: '/bans', label: 'Bans', icon: 'block', place: 'system', isAllowed: isAdmin },
+  { path: '/bans', label: 'Bans', icon: 'block', place: 'system', isAllowed: mayAudit },
   { path: '/personal-keys', label: 'Personal keys', icon: 'key', place: 'account', isAllowed: isPerson },
   { path: '/devices', label: 'Devices', icon: 'device', place: 'account', isAllowed: hasDevices },
 ] as const;

@@ -13,6 +13,7 @@ import { useStore } from '../state/store.ts';
 import { TeamSwitcher } from '../teams/team-switcher.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Toaster } from '../ui/toaster.tsx';
+import { AccessNotice } from './access-notice.tsx';
 import { AccountMenu } from './account-menu.tsx';
 import { Navigation, SystemTabs } from './navigation.tsx';
 import { pages } from './pages.ts';
@@ -48,6 +49,7 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
           availability.changes === 'available' &&
           user.role === 'admin' &&
           current?.path !== '/cluster' && <CriticalBanner />}
+        <AccessNotice />
         <div key={user.creatorId} class="page stack">
           <RenewalNotice />
           {current?.place === 'system' && <SystemTabs user={user} current={current} />}

@@ -23,6 +23,9 @@ let memberId: string | undefined;
 
 export const session = new Store<SessionState>({ status: 'loading' });
 
+/** Says what an administrator has changed about the user while the console was open, until they dismiss it. */
+export const accessNotice = new Store<string | undefined>(undefined);
+
 /** The provider keeps its own session, with which anyone at this browser could sign in again without a password. A sign-out is therefore remembered until the next single sign-on. */
 export function hasSignedOut(): boolean {
   return recall('signedOut') === 'true';
@@ -87,14 +90,34 @@ async function startingTeam(id: string): Promise<string | undefined> {
 async function currentUser(): Promise<Api.Session> {
   return api.getSession().catch(async (error: unknown) => {
     if (!isTeamDenied(error)) throw error;
+    announceRemoval();
     team.set(undefined);
     return api.getSession();
   });
 }
 
+/** Applies a change of the user's role, which the node has already applied to their requests. */
+export async function followRole(options: { signal: AbortSignal }): Promise<void> {
+  const current = await api.getSession({}, options);
+  const { user } = session.value;
+  if (user === undefined || user.role === current.role) return;
+  // The user may have switched teams meanwhile, or someone else may have signed in with another tab.
+  if (user.userId !== current.userId || user.creatorId !== current.creatorId) return;
+  if (user.userId === undefined && user.name !== current.name) return;
+  session.set({ ...session.value, user: current });
+  accessNotice.set(`Your role has changed from ${user.role} to ${current.role}.`);
+}
+
 /** If this fails, the team stays selected, and the next denied request tries again. */
 function leaveTeam(): void {
+  announceRemoval();
   actFor(undefined).catch(() => undefined);
+}
+
+/** Of several denied requests, only the first finds the team still selected. */
+function announceRemoval(): void {
+  if (team.value === undefined) return;
+  accessNotice.set(`You are no longer a member of the team “${team.value}”. New links now belong to you instead.`);
 }
 
 function isTeamDenied(error: unknown): boolean {
@@ -103,6 +126,7 @@ function isTeamDenied(error: unknown): boolean {
 
 /** Acts for a team from now on, or for the user themselves. */
 export async function selectTeam(name: string | undefined): Promise<void> {
+  accessNotice.set(undefined);
   await actFor(name);
   if (memberId !== undefined) rememberTeam(memberId, 'browser');
 }

@@ -27,12 +27,13 @@ document.addEventListener('visibilitychange', () => {
 
 /**
  * Loads data when `key` changes, after every action, and periodically while the tab is visible. A public query needs no
- * session, and is repeated rarely, because all of its readers share one rate limit.
+ * session, and is repeated rarely, because all of its readers share one rate limit. A cheap query whose
+ * slowness is itself news, such as a status, has the fixed interval `everyMs`.
  */
 export function useQuery<T>(
   key: string,
   load: (options: { signal: AbortSignal }) => Promise<T>,
-  { isPublic = false } = {},
+  { isPublic = false, everyMs }: { readonly isPublic?: boolean; readonly everyMs?: number } = {},
 ): Query<T> {
   const [result, setResult] = useState<{ key?: string; data?: T | undefined; error?: unknown }>({});
   const refresh = useStore(refreshes);
@@ -54,7 +55,7 @@ export function useQuery<T>(
         detectSignOut(error);
         setResult((last) => ({ key, error, data: last.key === key ? last.data : undefined }));
       }
-      if (!document.hidden) timer = setTimeout(() => void poll(), isPublic ? pollMaxMs : delayMs);
+      if (!document.hidden) timer = setTimeout(() => void poll(), everyMs ?? (isPublic ? pollMaxMs : delayMs));
     };
     // A retry shows the loading state again.
     setResult((last) => (last.data === undefined ? {} : last));

@@ -37,6 +37,8 @@ function causeOf(error: unknown): string {
   if (hasKind(error, '')) return `The server responded with status ${error.status}.`;
   if (error instanceof ShortlinkError && error.status === 412 && error.field === 'ifRevision')
     return 'Someone else has changed this link. Review it and try again.';
+  if (hasKind(error, 'forbidden') && (error.reason === 'missingGrant' || error.reason === 'missingScope'))
+    return 'Your role does not allow this. Ask an administrator.';
   if (hasKind(error, 'unavailable') && error.reason === 'noQuorum')
     return 'This is unavailable while too few nodes are reachable. Try again later.';
   if (!(error instanceof Error) || error.name === 'TypeError' || error.name === 'TimeoutError')

@@ -84,7 +84,9 @@ export function notMember(team: string): ServiceError {
 }
 
 export function missingScope(scope: Scope): ServiceError {
-  return new ServiceError('forbidden', `this operation requires a token with the ${scope} scope`);
+  return new ServiceError('forbidden', `this operation requires a token with the ${scope} scope`, {
+    reason: 'missingScope',
+  });
 }
 
 export function missingGrant(permission: Permission): ServiceError {
