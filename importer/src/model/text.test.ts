@@ -33,13 +33,13 @@ test('UTF-16 without a byte order mark must be declared, and a mark overrides th
   expect(await read(Buffer.from(`\uFEFF${text}`, 'utf16le'), { encoding: 'windows-1250' })).toEqual(links);
 });
 
-test('with a declared encoding, invalid bytes reject a code or a destination, and are reported in a title', async () => {
+test('with a declared encoding, invalid bytes reject their row', async () => {
   const file = bytesOf(`code,url,title\nb\u00E9,${url},\nc,${url}\u00E9,\nd,${url},\u00E9\n`);
   const { rows } = await readRows(file, { encoding: 'utf-8' });
   expect(rows).toMatchObject([
     { status: 'invalid' },
     { status: 'invalid' },
-    { link: { code: 'd' }, warnings: [expect.anything()] },
+    { status: 'invalid' },
   ]);
 });
 

@@ -3,7 +3,7 @@
 // access does.
 import type { ImportedLink } from '@shortlink/client/api.gen.ts';
 import { mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
-import { mapPublicAttributes, publicAttributes } from '@shortlink/client/link-attributes.gen.ts';
+import { mapPublicAttributes, publicAttributeNames, publicAttributes } from '@shortlink/client/link-attributes.gen.ts';
 import type {
   ExportedAttributeName,
   PublicAttributeName,
@@ -138,13 +138,13 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   });
 }
 
-/** A declared encoding is applied without a check, so invalid bytes have become U+FFFD. */
-function checkCharacters(fields: Fields, { warn, reject }: Reading): void {
+/** A declared encoding is applied in one pass, as a pipe requires, so invalid bytes have become U+FFFD. */
+function checkCharacters(fields: Fields, { reject }: Reading): void {
   const isDamaged = (text: string | undefined): boolean => text?.includes('\uFFFD') === true;
   if ([fields.code, fields.shortUrl, fields.customLink].some(isDamaged))
     reject(advised('the code has a damaged character', 'encoding'));
-  if ([fields.title, fields.tags, fields.notes].some(isDamaged))
-    warn(advised('the title, tags or notes have a damaged character', 'encoding'));
+  if (publicAttributeNames.some((name) => isDamaged(fields[name])))
+    reject(advised('the title, tags or another text has a damaged character', 'encoding'));
 }
 
 function isPast(time: string | undefined): time is string {
