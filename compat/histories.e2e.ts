@@ -13,7 +13,7 @@ import { compareRestore, documentedDifferences } from './testing/histories/compa
 import { currentBuild, releasedBuild } from './testing/histories/drivers/real-node.ts';
 import type { Plan } from './testing/histories/history.ts';
 import { fullTierSeeds } from './testing/histories/seeds.ts';
-import { tours } from './testing/histories/tours.ts';
+import { releasedTours, tours } from './testing/histories/tours.ts';
 import { lastRelease } from './testing/last-release.ts';
 
 const length = 40;
@@ -42,7 +42,7 @@ describe('results are those of the last release, unless a difference is declared
   test.for(fullTierSeeds(60))('with the further seed %i', slow, async (seed, context) => {
     await compare({ seed, length }, context);
   });
-  test.for(tours)('in the whole tour of $name', slow, async ({ text }, context) => compareWhole(text, context));
+  test.for(releasedTours)('in the whole tour of $name', slow, async ({ text }, context) => compareWhole(text, context));
 
   test.for(declared)('a declared difference occurs in: $example', slow, async (difference, context) => {
     expect([...(await compare(difference.example, context)).found]).toContain(difference);

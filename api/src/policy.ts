@@ -14,6 +14,7 @@ interface NewLink {
   readonly domain?: string | undefined;
   readonly creatorId?: string | undefined;
   readonly reuse?: boolean | undefined;
+  readonly externalId?: string | null | undefined;
 }
 
 /** Requires the actions on the resource that the request names in the field `item`. */
@@ -35,14 +36,14 @@ function onGroup(action: Action): Rule<{ readonly topic: string; readonly group:
 }
 
 /**
- * Requires permission for the code and the creator that the link names, or for all links if it names neither. `reuse`
- * reveals an existing link, so it also requires permission to read.
+ * Requires permission for the code and the creator that the link names, or for all links if it names neither. `reuse` and
+ * `externalId` reveal an existing link, so they also require permission to read.
  */
-function createLink({ code = '', domain = '', creatorId = '', reuse }: NewLink = {}): Permissions {
+function createLink({ code = '', domain = '', creatorId = '', reuse, externalId }: NewLink = {}): Permissions {
   const stored = code === '' || domain === '' ? code : joinCode(code, domain.trim());
   const named = [write('code', stored), write('creatorId', creatorId)].filter(({ value }) => value !== '');
   const writes = named.length === 0 ? [write('links', 'all')] : named;
-  return reuse === true ? [...writes, ...writes.map(({ item, value }) => read(item, value))] : writes;
+  return reuse === true || externalId ? [...writes, ...writes.map(({ item, value }) => read(item, value))] : writes;
 }
 
 /** Closing a stream blocks other producers, so it requires `write`. */
@@ -62,6 +63,8 @@ export const policy = {
     read: onField('code', 'read'),
     write: onField('code', 'write'),
     list: onField('creatorId', 'read'),
+    // As with the history, a `creatorId` grant must not reveal an expired link.
+    find: (): Permissions => [read('links', 'all')],
   },
   key: { read: onKey('read'), write: onKey('write') },
   cache: {

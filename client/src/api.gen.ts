@@ -33,6 +33,13 @@ export interface Methods {
     readonly code: string;
     readonly consistency?: HeaderOptions['consistency'];
   }, options?: CallOptions) => Promise<Link>;
+  /** Get a link by its external ID. Also finds an expired link, but not a deleted one. It does not use the search index. */
+  readonly findLink: (input: {
+    /** The case-sensitive ID. */
+    readonly externalId: string;
+    /** The link's owner. By default, the owner of the caller's new links. */
+    readonly creatorId?: string | undefined;
+  }, options?: CallOptions) => Promise<Link>;
   /** Update a link. Omitted fields keep their values. Null removes an optional field, and a list is replaced as a whole. */
   readonly updateLink: (input: {
     /** The short code. Slashes may be written as / or %2F. */
@@ -75,6 +82,11 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkPurge>;
   }, options?: CallOptions) => Promise<PurgedLink>;
+  /** Permanently erase your links with an external ID or a tag. Erases the live, deleted and expired links of one owner, with their history and clicks. While the response has `nextCursor`, repeat the request with it. */
+  readonly purgeLinks: (input: {
+    readonly ack?: HeaderOptions['ack'];
+    readonly body: Loose<LinkSelectionPurge>;
+  }, options?: CallOptions) => Promise<PurgedLinks>;
   /** Get how long expired links are kept. */
   readonly getExpiryPolicy: (input?: Record<string, never>, options?: CallOptions) => Promise<ExpiryPolicy>;
   /** List deleted and expired links. */
@@ -1510,7 +1522,7 @@ export interface Change {
     readonly tags?: ReadonlyArray<string> | null;
     /** Free-form notes. */
     readonly notes?: string | null;
-    /** Your own case-sensitive ID for the link. */
+    /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
     readonly externalId?: string | null;
     /** The title that chat and social apps show for the link. */
     readonly cardTitle?: string | null;
@@ -1655,6 +1667,7 @@ export interface ChunkPage {
 
 export interface ClickCombination {
   readonly code: string;
+  readonly externalId?: string;
   /** The link was deleted, or has expired and is no longer kept. */
   readonly deleted: boolean;
   readonly start: string;
@@ -2235,7 +2248,7 @@ export interface ExportedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2292,7 +2305,7 @@ export interface ExportedVersion {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2357,7 +2370,7 @@ export interface FoundLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2391,7 +2404,7 @@ export interface FoundLink {
   readonly usedVisits?: number;
   /** For an alias, the status of its target, which also counts its clicks. Omitted by writes and stale reads, and if the target is unavailable. */
   readonly targetStatus?: LinkStatus;
-  /** True if a create with reuse returned an existing link. */
+  /** True if a create with reuse or externalId returned an existing link. */
   readonly reused?: boolean;
   /** The aliases that this transfer moved with the link. A retry omits those that had already moved. */
   readonly transferredAliases?: ReadonlyArray<string>;
@@ -2532,7 +2545,7 @@ export interface ImportedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2588,7 +2601,7 @@ export interface ImportedVersion {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2771,7 +2784,7 @@ export interface Link {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2805,7 +2818,7 @@ export interface Link {
   readonly usedVisits?: number;
   /** For an alias, the status of its target, which also counts its clicks. Omitted by writes and stale reads, and if the target is unavailable. */
   readonly targetStatus?: LinkStatus;
-  /** True if a create with reuse returned an existing link. */
+  /** True if a create with reuse or externalId returned an existing link. */
   readonly reused?: boolean;
   /** The aliases that this transfer moved with the link. A retry omits those that had already moved. */
   readonly transferredAliases?: ReadonlyArray<string>;
@@ -2841,7 +2854,7 @@ export interface LinkChanges {
   readonly tags?: ReadonlyArray<string> | null;
   /** Free-form notes. */
   readonly notes?: string | null;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string | null;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string | null;
@@ -2894,6 +2907,7 @@ export interface LinkClicks {
   readonly url?: string;
   readonly tags?: ReadonlyArray<string>;
   readonly creatorId?: string;
+  readonly externalId?: string;
   /** The values that the period's clicks had, separated by commas. Without clicks, the value of the current URL. */
   readonly utmSource?: string;
   /** The values that the period's clicks had, separated by commas. Without clicks, the value of the current URL. */
@@ -2961,6 +2975,19 @@ export interface LinkRestore {
   readonly revision?: number;
   /** Overrides If-Match. 0 requires that the link is deleted or expired. */
   readonly ifRevision?: number;
+}
+
+export interface LinkSelectionPurge {
+  /** Selects the links with this ID. */
+  readonly externalId?: string;
+  /** Selects the links with this tag, instead of an ID. */
+  readonly tag?: string;
+  /** By default, the owner of the caller's new links. Only an administrator can name another. */
+  readonly creatorId?: string;
+  /** Lists the links, and erases nothing. */
+  readonly dryRun?: boolean;
+  /** The cursor returned with the previous page. */
+  readonly cursor?: string;
 }
 
 export type LinkStatus = "active" | "scheduled" | "usedUp" | "disabled" | "blocked" | "expired" | "deleted";
@@ -3125,7 +3152,7 @@ export interface NewLink {
   readonly tags?: ReadonlyArray<string> | null;
   /** Free-form notes. */
   readonly notes?: string | null;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string | null;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string | null;
@@ -3374,8 +3401,25 @@ export interface Problem {
 export interface PurgedLink {
   /** When the data is erased from the object store. Omitted if there is none. */
   readonly objectStoreUntil?: string;
+  /** When the last backup with the data expires, provided that there is a newer one. */
+  readonly backupsUntil?: string;
+  /** Describes the copies that these dates do not cover, such as those from before a restore. */
+  readonly otherCopies?: ReadonlyArray<string>;
   /** Names the aliases of the link. */
   readonly warnings?: ReadonlyArray<string>;
+}
+
+export interface PurgedLinks {
+  /** The links that this request erased, or would erase. */
+  readonly codes: ReadonlyArray<string>;
+  /** The blocked links that remain. Only an administrator can erase them. */
+  readonly blockedCodes: ReadonlyArray<string>;
+  /** Omitted once every link has been handled. */
+  readonly nextCursor?: string;
+  /** Names the aliases of the links. */
+  readonly warnings?: ReadonlyArray<string>;
+  /** When the data is erased from the object store. Omitted if there is none. */
+  readonly objectStoreUntil?: string;
   /** When the last backup with the data expires, provided that there is a newer one. */
   readonly backupsUntil?: string;
   /** Describes the copies that these dates do not cover, such as those from before a restore. */
@@ -4132,7 +4176,7 @@ export interface TrashedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID for the link. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -4166,7 +4210,7 @@ export interface TrashedLink {
   readonly usedVisits?: number;
   /** For an alias, the status of its target, which also counts its clicks. Omitted by writes and stale reads, and if the target is unavailable. */
   readonly targetStatus?: LinkStatus;
-  /** True if a create with reuse returned an existing link. */
+  /** True if a create with reuse or externalId returned an existing link. */
   readonly reused?: boolean;
   /** The aliases that this transfer moved with the link. A retry omits those that had already moved. */
   readonly transferredAliases?: ReadonlyArray<string>;

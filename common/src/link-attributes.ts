@@ -51,7 +51,7 @@ export const publicAttributes = {
     maxBytes: 255,
     flag: 'external-id',
     label: 'External ID',
-    description: 'Your own case-sensitive ID for the link.',
+    description: 'Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it.',
   },
   cardTitle: {
     tag: 23,

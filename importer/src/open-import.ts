@@ -20,6 +20,7 @@ import { chooseSeparator, findLayout, headRows, rowsOfTable, score } from './for
 import type { Layout, Reading } from './formats/table.ts';
 import { readSheets } from './formats/workbook.ts';
 import { checkTextSize } from './model/bounds.ts';
+import { normalizeHeading } from './model/headings.ts';
 import { advised } from './model/messages.ts';
 import type { Message } from './model/messages.ts';
 import { excerpt, ImportError, jsonLineMaxLength, Notices, rowMaxLength, separators } from './model/source.ts';
@@ -98,10 +99,12 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
     throw new ImportError('the base URL must be an address such as https://example.com');
   const notices = new Notices();
   const { format, layout, table, sheets, error, rows, ...parsed } = await parse({ file, options, notices });
-  const product = productOf(layout?.headings ?? [], options);
+  const headings = layout?.headings ?? [];
+  const product = productOf(headings, options);
   const translate = product.translate ?? parsed.translate;
   for (const notice of [...product.notices, ...(layout ? inferenceNotices(layout) : [])]) notices.add(notice);
-  for (const { index } of layout?.unused ?? []) if (layout?.headings[index]) notices.ignore(layout.headings[index]);
+  for (const heading of (layout?.unused ?? []).map(({ index }) => headings[index]))
+    if (heading && product.translatedHeadings?.includes(normalizeHeading(heading)) !== true) notices.ignore(heading);
   const zoneOf = zonesOf(format, options, notices);
   const lostStatuses = new Set<number>();
   let scanned: Promise<DateOrder | undefined> | undefined;
@@ -115,7 +118,7 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
       isOwnExport: layout?.isOwnExport,
       productStatus: product.status,
       onStatusLost: (status: number): void => void lostStatuses.add(status),
-      isFromProduct: format === 'sql' || isFromProduct(layout?.headings ?? [], options),
+      isFromProduct: format === 'sql' || isFromProduct(headings, options),
     };
     const checkWildcards = tableWildcards();
     let count = 0;
@@ -127,7 +130,7 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
       )
         context.dateOrder = (await (scanned ??= scanDateOrder(rows(file)))) ?? product.dateOrder;
       yield batch.flatMap((row) =>
-        linksWithFallback(withSubpaths(checkWildcards(translate?.(row, options) ?? row)), context),
+        linksWithFallback(withSubpaths(checkWildcards(translate?.(row, options, headings) ?? row)), context),
       );
     }
     if (format === 'json' && count === product.pageSize)

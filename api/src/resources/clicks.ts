@@ -146,6 +146,7 @@ const linkClicks = z
     url: z.string().optional().describe('Absent, like the other fields of the link, if it is no longer kept.'),
     tags: z.array(z.string()).optional(),
     creatorId: z.string().optional(),
+    externalId: z.string().optional(),
     utmSource: utmOfPeriod,
     utmMedium: utmOfPeriod,
     utmCampaign: utmOfPeriod,
@@ -166,6 +167,7 @@ const detail = z.string().optional();
 const clickCombination = z
   .object({
     code: z.string(),
+    externalId: z.string().optional(),
     deleted,
     start: timestamp,
     minutes: positive.describe(

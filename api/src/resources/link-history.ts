@@ -28,6 +28,19 @@ const trashedLink = link
   .extend({ removedAt: timestamp, reason: z.enum(['deleted', 'expired']), removedBy: actor, keptUntil })
   .meta({ id: 'TrashedLink' });
 
+const copies = {
+  objectStoreUntil: timestamp
+    .optional()
+    .describe('When the data is erased from the object store. Omitted if there is none.'),
+  backupsUntil: timestamp
+    .optional()
+    .describe('When the last backup with the data expires, provided that there is a newer one.'),
+  otherCopies: z
+    .array(z.string())
+    .optional()
+    .describe('Describes the copies that these dates do not cover, such as those from before a restore.'),
+};
+
 /** `code` and `creatorId` grants, which web pages often hold, must not reveal or restore what was removed. */
 export const linkHistoryOperations = {
   linkHistory: operation({
@@ -99,23 +112,51 @@ export const linkHistoryOperations = {
       status: 200,
       description: 'How long copies of the data remain.',
       schema: z
-        .object({
-          objectStoreUntil: timestamp
-            .optional()
-            .describe('When the data is erased from the object store. Omitted if there is none.'),
-          warnings: warnings.describe('Names the aliases of the link.'),
-          backupsUntil: timestamp
-            .optional()
-            .describe('When the last backup with the data expires, provided that there is a newer one.'),
-          otherCopies: z
-            .array(z.string())
-            .optional()
-            .describe('Describes the copies that these dates do not cover, such as those from before a restore.'),
-        })
+        .object({ ...copies, warnings: warnings.describe('Names the aliases of the link.') })
         .meta({ id: 'PurgedLink' }),
     },
     errors: ['notFound', 'preconditionFailed'],
     access: 'admin',
+  }),
+  purgeLinks: operation({
+    method: 'POST',
+    path: '/api/v1/links:purgeAll',
+    tag: 'links',
+    summary: 'Permanently erase your links with an external ID or a tag',
+    description:
+      'Erases the live, deleted and expired links of one owner, with their history and clicks. While the response has `nextCursor`, repeat the request with it.',
+    isIdempotent: true,
+    headers: ['ack'],
+    body: z
+      .strictObject({
+        externalId: z.string().optional().describe('Selects the links with this ID.'),
+        tag: z.string().optional().describe('Selects the links with this tag, instead of an ID.'),
+        creatorId: z
+          .string()
+          .optional()
+          .describe("By default, the owner of the caller's new links. Only an administrator can name another."),
+        dryRun: z.boolean().optional().describe('Lists the links, and erases nothing.'),
+        cursor,
+      })
+      .meta({ id: 'LinkSelectionPurge' }),
+    response: {
+      status: 200,
+      description: 'The links that were erased, and how long copies of their data remain.',
+      schema: z
+        .object({
+          codes: z.array(linkCode).describe('The links that this request erased, or would erase.'),
+          blockedCodes: z
+            .array(linkCode)
+            .describe('The blocked links that remain. Only an administrator can erase them.'),
+          nextCursor: z.string().optional().describe('Omitted once every link has been handled.'),
+          warnings: warnings.describe('Names the aliases of the links.'),
+          ...copies,
+        })
+        .meta({ id: 'PurgedLinks' }),
+    },
+    errors: ['preconditionFailed'],
+    access: 'api',
+    permissions: () => [read('links', 'all'), write('links', 'all')],
   }),
   getExpiryPolicy: operation({
     method: 'GET',

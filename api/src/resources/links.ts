@@ -56,7 +56,7 @@ export const link = z
       .describe(
         'For an alias, the status of its target, which also counts its clicks. Omitted by writes and stale reads, and if the target is unavailable.',
       ),
-    reused: z.boolean().optional().describe('True if a create with reuse returned an existing link.'),
+    reused: z.boolean().optional().describe('True if a create with reuse or externalId returned an existing link.'),
     transferredAliases: z
       .array(linkCode)
       .optional()
@@ -126,7 +126,7 @@ export const linkOperations = {
     response: {
       status: 201,
       description: 'The new link.',
-      alternative: { status: 200, description: 'With reuse, the existing link.' },
+      alternative: { status: 200, description: 'With reuse or externalId, the existing link.' },
       mediaTypes: { 'text/plain': 'The short URL, if the Accept header prefers text/plain.' },
       schema: link,
       headers: {
@@ -186,6 +186,21 @@ export const linkOperations = {
     headers: ['consistency'],
     response: { status: 200, description: 'The link.', schema: link, headers: etag },
     permissions: policy.link.read,
+  }),
+  findLink: operation({
+    method: 'GET',
+    path: '/api/v1/links:find',
+    tag: 'links',
+    summary: 'Get a link by its external ID',
+    description: 'Also finds an expired link, but not a deleted one. It does not use the search index.',
+    parameters: {
+      externalId: z.string().describe('The case-sensitive ID.'),
+      creatorId: z.string().optional().describe("The link's owner. By default, the owner of the caller's new links."),
+    },
+    response: { status: 200, description: 'The link.', schema: link, headers: etag },
+    errors: ['notFound'],
+    access: 'api',
+    permissions: policy.link.find,
   }),
   getQrCode: operation({
     method: 'GET',

@@ -37,6 +37,8 @@ function valuesOf({ links, people }: World, { path }: Operation, parameter: stri
   switch (parameter) {
     case 'code':
       return [...links.byCode.keys()];
+    case 'externalId':
+      return [...new Set(links.all.flatMap(({ fields }) => fields.externalId ?? []))];
     case 'domain':
       return links.domainNames;
     case 'creatorId':

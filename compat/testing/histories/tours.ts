@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Histories in which every request is accepted, and which together use every operation and command that needs a step.
-import { linesOf } from './history.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
+import { linesOf, stepOf } from './history.ts';
+import { steps } from './steps/all.ts';
+import { isOffered } from './turn.ts';
 
 /** A step with `via=*` runs once through the API and once through the CLI. */
 const templates = {
@@ -18,6 +22,11 @@ const templates = {
     changeWebhook action=resume via=*; changeWebhook action=rotate via=*; changeWebhook action=test via=*
     changeWebhook action=delete via=*; createWebhook; addClicks; changePreset; banHost host=moved.example
     reportDeadLink; reportDeadLink link=sale; dismiss via=*; dismissMisprint via=*`,
+  ids: `
+    createWithId via=*; repeatCreate via=*; createLink path=sale; changeId link=sale id=order-A via=*
+    deleteLink link=menu; createWithId path=7 in=transaction via=*; changeId link=7 id=none via=*
+    restoreLink link=menu; addAlias link=sale path=007; purgeOwn link=sale dryRun=yes via=*; purgeOwn link=sale via=*
+    purgeOwn link=menu by=tag via=*`,
   people: `
     invite via=*; importForPerson; addClicks; changeRole role=editor via=*; joinTeam via=*; leaveTeam via=*
     deleteTeam via=*; setTeam via=*; personalKey; keySession; signedToken; revokeToken
@@ -36,3 +45,8 @@ export const tours = Object.entries(templates).flatMap(([subject, template]) => 
     { name: `${subject} through the CLI`, text: text.replaceAll('via=*', 'via=cli') },
   ];
 });
+
+/** The tours that the last release can take too. */
+export const releasedTours = tours.filter(({ text }) =>
+  linesOf(text).every((line) => isOffered(defined(steps[stepOf(line)], line), minimumLevel)),
+);

@@ -6,10 +6,10 @@ import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import { cardFieldNames } from './card-fields.tsx';
 
-const ownControls: readonly PublicAttributeName[] = ['title', 'tags', ...cardFieldNames];
+const ownControls: readonly PublicAttributeName[] = ['title', 'tags', 'externalId', ...cardFieldNames];
 const furtherNames = publicAttributeNames.filter((name) => !ownControls.includes(name));
 
-/** Shows the descriptive attributes other than the title, the tags and the card, which have their own controls. */
+/** Shows the descriptive attributes that do not have their own controls. */
 export function AttributeFields({ bind }: { readonly bind: (name: PublicAttributeName) => FieldProps }): VNode {
   return (
     <>

@@ -20,14 +20,15 @@ import { VariantFields } from './variant-fields.tsx';
 import { variantsOf } from './variants.ts';
 
 interface OptionProps {
-  readonly bind: (name: OptionField | CardField | 'url' | 'utm') => FieldProps;
+  readonly bind: (name: OptionField | CardField | 'url' | 'utm' | 'externalId') => FieldProps;
   /** The full code, or a placeholder for a generated one. */
   readonly code: string;
   /** The stored link, unless the form creates one. */
   readonly link?: Api.Link;
 }
 
-const isAccessField = (name: OptionField): boolean => !['forwardPath', 'urlTemplate', 'rules'].includes(name);
+const isAccessField = (name: OptionField): boolean =>
+  !['forwardPath', 'urlTemplate', 'rules', 'reportClicks'].includes(name);
 
 /** A section starts expanded if any of its options is set. */
 export function OptionFields(props: OptionProps): VNode {
@@ -42,6 +43,7 @@ export function OptionFields(props: OptionProps): VNode {
       <PathFields bind={bind} code={code}>
         <BooleanOption {...bind('forwardPath')} hint={booleanOptions.forwardPath.description} />
       </PathFields>
+      <IntegrationFields {...props} />
     </>
   );
 }
@@ -69,6 +71,23 @@ function AccessFields({ bind, link }: OptionProps): VNode {
       </div>
       <div class="field-grid">
         <StatusField {...bind('redirectStatus')} />
+      </div>
+    </Disclosure>
+  );
+}
+
+function IntegrationFields({ bind }: OptionProps): VNode {
+  const externalId = bind('externalId');
+  const reportClicks = bind('reportClicks');
+  return (
+    <Disclosure
+      title="Integration"
+      hint="Your own ID, and events for clicks"
+      startsOpen={externalId.value !== '' || reportClicks.value !== ''}
+    >
+      <Field {...externalId} hint="The ID of a record in your application, such as an order. Case-sensitive." />
+      <div class="checks">
+        <BooleanOption {...reportClicks} hint={booleanOptions.reportClicks.description} />
       </div>
     </Disclosure>
   );

@@ -7,6 +7,7 @@ import { splitUrls } from '../link/typed-urls.ts';
 import { api } from '../state/api.ts';
 import { Store } from '../state/store.ts';
 import { errorText, InputError, invalidField } from '../text/error-text.ts';
+import { linkName } from '../text/link-name.ts';
 import { forChannel } from './channels.ts';
 import type { Channel } from './channels.ts';
 
@@ -67,12 +68,18 @@ export async function createLinks(values: Values, domain: string): Promise<Outco
   if (length > 1 && values.channels.length > 1)
     throw new InputError('url', `enter one URL for several channels, not ${length}`);
   const planned = plannedLinks(values);
+  if (planned.length > 1 && values.externalId.trim() !== '')
+    throw new InputError('externalId', `an external ID belongs to one link, not ${planned.length}`);
   const links: Api.Link[] = [];
   const remaining: Planned[] = [];
   let error: Error | undefined;
   for (const [i, link] of planned.entries()) {
     try {
-      links.push(await api.createLink({ body: { ...newLinkOf(link), domain, ...(link.code && { code: link.code }) } }));
+      const created = await api.createLink({
+        body: { ...newLinkOf(link), domain, ...(link.code && { code: link.code }) },
+      });
+      if (created.reused) throw new InputError('externalId', `${linkName(created.code)} already has this external ID`);
+      links.push(created);
     } catch (cause) {
       const field = length > 1 ? 'url' : 'code';
       if (invalidField(cause) !== field || planned.length === 1)

@@ -16,10 +16,11 @@ export const isFormRequested = new Store(false);
 export function duplicateLink(link: Api.Link): void {
   const draft = editableDraft(hasExpired(link) ? { ...link, expiresAt: null } : link);
   const before = newLinkDraft.value;
-  newLinkDraft.set({ ...blank, ...draft, password: '', domain: link.domain ?? defaultDomain });
+  newLinkDraft.set({ ...blank, ...draft, password: '', externalId: '', domain: link.domain ?? defaultDomain });
   isFormRequested.set(true);
   if (route.value.path !== '/') location.assign('#/');
-  const omitted = [link.hasPassword && 'password', hasExpired(link) && 'expiry'].filter(Boolean).join(' and ');
+  const fields = [link.hasPassword && 'password', hasExpired(link) && 'expiry', link.externalId && 'external ID'];
+  const omitted = new Intl.ListFormat('en').format(fields.flatMap((field) => field || []));
   showToast({
     text: `Copied the settings of ${linkName(link.code)} into the form${omitted && `, except its ${omitted}`}`,
     isError: link.hasPassword === true,

@@ -6,7 +6,7 @@ import { draftOf } from '../link/draft.ts';
 
 /** Compares the expiry and the options. */
 export function isEquivalent(link: Partial<Api.Link>, wanted: Api.NewLink): boolean {
-  if ((wanted.password ?? wanted.maxVisits) !== undefined) return false;
+  if ((wanted.password ?? wanted.maxVisits ?? wanted.externalId ?? link.externalId) !== undefined) return false;
   const stored = draftOf(link);
   // The form sets no field to null.
   const typed = draftOf(wanted as Partial<Api.Link>);

@@ -257,6 +257,19 @@ describe('the fields of API responses', () => {
       { ...dub, description: 'Preview', comments: 'Ask Ann' },
       { notes: 'Ask Ann', forwardQuery: true },
     ],
+    [{ ...dub, proxy: false, image: url, webhookIds: [], externalId: null }, { forwardQuery: true }],
+    [
+      { ...dub, proxy: true, title: 'Menu', description: 'Today', comments: null, image: url },
+      { title: 'Menu', cardTitle: 'Menu', cardDescription: 'Today', cardImageUrl: url, forwardQuery: true },
+    ],
+    [
+      { ...dub, externalId: '007aB', webhookIds: ['wh_1'] },
+      { externalId: '007aB', reportClicks: true, forwardQuery: true },
+    ],
+    [
+      { code: 'menu', url, ogMetadata: { title: 'Menu', description: 'Today', image: url } },
+      { cardTitle: 'Menu', cardDescription: 'Today', cardImageUrl: url },
+    ],
   ])('%j is imported with %j', async (link, fields) => {
     expect(await read(JSON.stringify([link]))).toEqual([{ ...menu, ...fields }]);
   });

@@ -17,6 +17,9 @@ const synonyms = {
   tags: 'tags tag labels schlagwörter étiquettes etiquetas теги タグ 标签',
   notes:
     'notes note comment comments description remarks remark notizen notiz bemerkung kommentar commentaire notas заметки 備考 备注',
+  cardTitle: 'cardtitle ogtitle ogmetadatatitle',
+  cardDescription: 'carddescription ogdescription ogmetadatadescription',
+  cardImageUrl: 'cardimageurl cardimage ogimage ogimageurl ogmetadataimage',
   createdAt:
     'createdat datecreated created createddate creationdate createdon timestamp date erstellt erstelltam crééle creado criado создано 作成日 创建时间',
   updatedAt: 'updatedat lastedit lastmodified updated',

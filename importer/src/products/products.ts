@@ -7,6 +7,7 @@ import { advised, withoutField } from '../model/messages.ts';
 import type { Problem } from '../model/messages.ts';
 import type { ReadOptions, SourceRow } from '../model/source.ts';
 import { ghostRow } from '../rules/path-matching.ts';
+import { dubHeadings, dubRow } from './dub.ts';
 import { golinkRow } from './golink.ts';
 
 export interface Product {
@@ -18,7 +19,9 @@ export interface Product {
   /** The most links in a response of an API that has no paging fields. */
   readonly pageSize?: number;
   /** Translates the product's own notation in a row. */
-  readonly translate?: (row: SourceRow, options: ReadOptions) => SourceRow;
+  readonly translate?: (row: SourceRow, options: ReadOptions, headings: readonly string[]) => SourceRow;
+  /** The normalized headings that only `translate` reads. */
+  readonly translatedHeadings?: readonly string[];
 }
 
 interface KnownProduct extends Product {
@@ -44,6 +47,8 @@ const products: readonly KnownProduct[] = [
     complete: /^password$/,
     omits: omission("Dub's CSV", 'passwords, expiry, disabling and targeting', fromApi),
     notices: [caseNotice('Dub')],
+    translate: dubRow,
+    translatedHeadings: dubHeadings,
     pageSize: 100,
     forwardsQuery: true,
   },

@@ -59,8 +59,9 @@ import {
 import { linkAlias } from './commands/links/link-alias.ts';
 import { linkCheck } from './commands/links/link-check.ts';
 import { linkBlock, linkTransfer, linkUnblock } from './commands/links/link-control.ts';
-import { linkHistory, linkPurge, linkRestore, linkTrash } from './commands/links/link-history.ts';
+import { linkHistory, linkRestore, linkTrash } from './commands/links/link-history.ts';
 import { linkList } from './commands/links/link-list.ts';
+import { linkPurge } from './commands/links/link-purge.ts';
 import { linkQr } from './commands/links/link-qr.ts';
 import { linkReplace } from './commands/links/link-replace.ts';
 import { linkSearch, linkTags } from './commands/links/link-search.ts';

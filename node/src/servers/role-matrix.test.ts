@@ -43,11 +43,11 @@ const all: Cases = [...belonging, 'foreign', 'foreignFromTeam'];
  */
 const allowed: Record<Role, Partial<Record<LinkOperation['needs'], Cases>>> = {
   viewer: { read: all, watchCode: all },
-  member: { read: selected, create: selected, write: selected, transfer: belonging },
-  contributor: { read: all, watchCode: all, create: selected, write: selected, transfer: belonging },
-  editor: { read: all, watchCode: all, create: all, write: all, transfer: all },
+  member: { read: selected, create: selected, write: selected, transfer: belonging, erase: selected },
+  contributor: { read: all, watchCode: all, create: selected, write: selected, transfer: belonging, erase: selected },
+  editor: { read: all, watchCode: all, create: all, write: all, transfer: all, erase: selected },
   auditor: { read: all, watchCode: all },
-  admin: { read: all, watchCode: all, create: all, write: all, transfer: all, admin: all },
+  admin: { read: all, watchCode: all, create: all, write: all, transfer: all, erase: all, admin: all },
 };
 
 const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
@@ -70,7 +70,7 @@ async function start(role: Role) {
   const newTarget = async (creatorId: string) => {
     const code = `a${count++}x`;
     await links.create({ url, code, creatorId }, options);
-    await links.update(code, { tags: [code] }, options);
+    await links.update(code, { tags: [code], externalId: code }, options);
     await links.create({ url, code: `${code}-gone`, creatorId }, options);
     await links.delete(`${code}-gone`, options);
     const { report } = await live.sharedReports.create({ code, issuerId: '' }, options);

@@ -2,6 +2,7 @@
 // Visits every short URL that was ever shown, and checks the guarantee about printed links.
 import type { Api } from '@shortlink/client';
 import { liveStatuses } from '@shortlink/common/link-status.ts';
+import { root } from '../connection.ts';
 import { foreignLink } from './check-access.ts';
 import { domainOf, hostsOf, identityOf, pathOf } from './links.ts';
 import type { Fields, Link } from './links.ts';
@@ -13,6 +14,7 @@ export async function checkLinks(world: World, intent: Intent): Promise<void> {
   const { connection, links } = world;
   links.domains = (await connection.asRoot('listDomains')).domains;
   await readLinks(world, intent);
+  await checkExternalIds(world, intent);
   for (const host of links.domains.flatMap(hostsOf)) gainHost(world, intent, host);
   const publicUrl = new URL(world.settings.publicUrl);
   if (publicUrl.pathname === '/') gainHost(world, intent, publicUrl.host);
@@ -109,6 +111,21 @@ async function readLinks(world: World, intent: Intent): Promise<void> {
   for (const link of links.all) {
     const target = link.isDeleted ? undefined : links.targetOf(link);
     link.blockedWith = [link.blockedWith, target].find((one) => one?.isBlocked);
+  }
+}
+
+/** An owner's ID belongs to one link, which a lookup returns. The ID of a deleted link finds nothing. */
+async function checkExternalIds(world: World, intent: Intent): Promise<void> {
+  for (const link of world.links.all) {
+    const { externalId, creatorId } = link.fields;
+    const holders = externalId === undefined ? [] : world.links.withId(creatorId, externalId);
+    const isShared = !link.isDeleted && holders.length > 1;
+    world.require(!isShared || link.sharesId === true || intent.joinsOwners, `${link.code} shares its external ID`);
+    link.sharesId = isShared;
+    if (externalId === undefined) continue;
+    const { status, body } = await world.connection.call(root, 'findLink', { externalId, creatorId });
+    const isRight = holders.length === 0 ? status === 404 : holders.some(({ code }) => code === body.code);
+    world.require(isRight, `the lookup of the external ID of ${link.code} is wrong, with status ${status}`);
   }
 }
 

@@ -20,6 +20,8 @@ export interface Link {
   isDeleted: boolean;
   /** Whether it had to redirect after the last step. */
   wasActive: boolean;
+  /** Set while a merge has left it with the external ID of another link of its owner. */
+  sharesId?: boolean;
   /** The person who must own it. */
   entry?: Entry | undefined;
   /** Stays set until a step lifts the block, whatever the export says. */
@@ -75,6 +77,12 @@ export class Links {
     const { url } = link.fields;
     if (!url.startsWith(aliasPrefix)) return link;
     return this.byCode.get(joinCode(url.slice(aliasPrefix.length), domainOf(link.code)));
+  }
+
+  withId(creatorId: string, externalId: string): readonly Link[] {
+    return this.all.filter(
+      ({ isDeleted, fields }) => !isDeleted && fields.creatorId === creatorId && fields.externalId === externalId,
+    );
   }
 
   aliasesOf(link: Link): readonly Link[] {

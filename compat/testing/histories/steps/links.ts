@@ -12,6 +12,7 @@ import type { Steps, Turn } from '../turn.ts';
 import { hosts } from './domains.ts';
 
 const paths = ['menu', 'sale', '7', '007', '1e3', '1000'];
+const externalIds = ['order-a', 'order-A'];
 /** Longer than a history takes without `wait`. */
 const expiryMs = 3_600_000;
 
@@ -70,6 +71,73 @@ async function createLink(turn: Turn): Promise<void> {
       createLinks: { body: { links: [body] } },
       'shortlink link create': [body.url, '--code', code, '--tag', tag],
     });
+}
+
+async function createWithId(turn: Turn): Promise<void> {
+  const code = chooseCode(turn);
+  const externalId = turn.choose('id', externalIds);
+  const body = { code, url: chooseDestination(turn, code), tags: [tag], externalId };
+  turn.actAsAnyone('create');
+  expectLink(turn, code);
+  if (usesTransaction(turn)) await turn.send(transaction(turn, { createLink: body }));
+  else
+    await turn.send({
+      createLink: { body },
+      'shortlink link create': [body.url, '--code', code, '--tag', tag, '--external-id', externalId],
+    });
+}
+
+/** The request has no code, so a second link would have a new one. */
+async function repeatCreate(turn: Turn): Promise<void> {
+  const { code, fields } = turn.link((one) => exists(one) && one.fields.externalId !== undefined && !one.sharesId);
+  const { url, creatorId, externalId = '' } = fields;
+  const domain = domainOf(code);
+  const { body } = await turn.send({
+    createLink: { body: { url, creatorId, externalId, domain } },
+    'shortlink link create': [url, '--creator-id', creatorId, '--external-id', externalId, '--domain', domain],
+  });
+  turn.world.require(body.code === code, `a repeated create has returned ${body.code} instead of ${code}`);
+}
+
+async function changeId(turn: Turn): Promise<void> {
+  const link = turn.link(exists);
+  const externalId = turn.choose('id', [...externalIds, 'none']).replace('none', '');
+  await update(turn, link, { body: { externalId }, flags: ['--external-id', externalId] });
+}
+
+async function purgeOwn(turn: Turn): Promise<void> {
+  const { world, intent } = turn;
+  const { creatorId, externalId } = turn.link().fields;
+  const selection = turn.option<{ readonly externalId?: string; readonly tag?: string }>('by', {
+    id: externalId === undefined ? undefined : { externalId },
+    tag: { tag },
+  });
+  const dryRun = turn.flag('dryRun');
+  turn.actAsAnyone('create');
+  const flags = selection.tag === undefined ? ['--external-id', String(externalId)] : ['--tag', tag];
+  const isAdmin = intent.actor?.permissions.includes('administer') ?? true;
+  const selected = world.links.all.filter(
+    ({ fields }) =>
+      fields.creatorId === creatorId &&
+      (selection.tag === undefined ? fields.externalId === externalId : fields.tags?.includes(tag)),
+  );
+  const wanted = dryRun ? [] : selected.filter((link) => exists(link) && (isAdmin || !link.isBlocked));
+  const kept = world.links.all.filter((link) => exists(link) && !wanted.includes(link));
+  // The command fails after it has purged the other links if one is blocked.
+  const result = await turn.attempt({
+    purgeLinks: { body: { ...selection, creatorId, dryRun } },
+    'shortlink link purge': [...flags, '--creator-id', creatorId, dryRun ? '--dry-run' : '--yes'],
+  });
+  if (!result.warning.includes('blocked links')) turn.accept(result);
+  world.require(
+    isAdmin || intent.actor?.seen?.creatorId === creatorId,
+    `${turn.caller.name} may not purge these links`,
+  );
+  for (const link of wanted) intent.stopped.add(link);
+  intent.afterwards.push(() => {
+    for (const link of wanted) world.require(link.isDeleted, `${link.code} was not purged`);
+    for (const link of kept) world.require(!link.isDeleted, `${link.code} was purged, although it was not selected`);
+  });
 }
 
 async function addAlias(turn: Turn): Promise<void> {
@@ -214,6 +282,10 @@ async function resetClicks(turn: Turn): Promise<void> {
 
 export const linkSteps = {
   createLink: { weight: 10, run: createLink },
+  createWithId: { weight: 3, since: 'unreleased', run: createWithId },
+  repeatCreate: { weight: 1, since: 'unreleased', run: repeatCreate },
+  changeId: { weight: 2, since: 'unreleased', run: changeId },
+  purgeOwn: { weight: 1, since: 'unreleased', run: purgeOwn },
   addAlias: { weight: 5, since: '0.8', run: addAlias },
   editLink: { weight: 3, run: editLink },
   turnIntoAlias: { weight: 1, since: '0.8', run: turnIntoAlias },

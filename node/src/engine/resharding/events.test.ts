@@ -47,6 +47,7 @@ const kinds = [
   'reuseKey',
   'linkAlias',
   'aliasScan',
+  'externalId',
 ] as const;
 
 function storesOf({ dependencies }: ReshardingCluster) {

@@ -7,6 +7,7 @@ import {
   BatchCreateLinksResponseSchema,
   CreateLinkResponseSchema,
   DeleteLinkResponseSchema,
+  FindLinkResponseSchema,
   GetLinkResponseSchema,
   GetRoutingHintResponseSchema,
   LinksService as LinksContract,
@@ -22,6 +23,7 @@ import type {
   BatchCreateLinksResponse,
   CreateLinkRequest,
   DeleteLinkRequest,
+  FindLinkRequest,
   GetLinkRequest,
   GetLinkResponse,
   ListLinksRequest,
@@ -87,6 +89,7 @@ export function linksHandlers(
       create(GetRoutingHintResponseSchema, { routingHint: links.routingHint() ?? '' }),
     ),
     getLink: unary(context, method.getLink, calls.get),
+    findLink: unary(context, method.findLink, findCall(links, owners, shortUrls)),
     updateLink: unary(context, method.updateLink, calls.update),
     deleteLink: unary(context, method.deleteLink, calls.delete),
     listLinks: unary(context, method.listLinks, calls.list),
@@ -230,6 +233,15 @@ function linksCalls(links: LinksService, owners: Owners, shortUrls: ShortUrls) {
         ...ageField,
       });
     },
+  };
+}
+
+function findCall(links: LinksService, owners: Owners, shortUrls: ShortUrls) {
+  return async ({ externalId, creatorId: given }: FindLinkRequest, deadlineMs: number, actor: Caller) => {
+    const creatorId = given === '' ? undefined : await ownerIdFor(owners, given, { deadlineMs, actor, isFilter: true });
+    const options = { deadlineMs, actor, ifCreator: actor.owner };
+    const { link, removal } = await links.find({ externalId, creatorId }, options);
+    return create(FindLinkResponseSchema, { link: linkMessage(link, shortUrls), expired: removal === 'expired' });
   };
 }
 

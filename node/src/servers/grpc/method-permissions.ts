@@ -38,6 +38,7 @@ export const methodPermissions: ReadonlyMap<string, (bytes: Uint8Array) => Permi
     batchCreateLinks: ({ links }) => links.flatMap(policy.link.create),
     getRoutingHint: () => [],
     getLink: permissionsForGet,
+    findLink: policy.link.find,
     updateLink: policy.link.write,
     deleteLink: policy.link.write,
     listLinks: policy.link.list,

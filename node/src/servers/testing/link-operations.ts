@@ -22,7 +22,7 @@ export interface Caller {
 }
 
 /**
- * An active link that has been updated once and is tagged with its own code. Its creator also has a deleted link,
+ * An active link that has been updated once and has its own code as its tag and external ID. Its creator also has a deleted link,
  * `CODE-gone`, in the trash.
  */
 interface Target {
@@ -39,7 +39,7 @@ export interface LinkOperation {
    * The permission that the operation needs. `watchCode` is separate from `read`, because a watch of one code does not
    * filter by creator.
    */
-  readonly needs: 'read' | 'watchCode' | 'create' | 'write' | 'transfer' | 'admin';
+  readonly needs: 'read' | 'watchCode' | 'create' | 'write' | 'transfer' | 'erase' | 'admin';
   /**
    * Resolves to true if the caller read or changed the link, and to false if access was denied. Rejects on any other
    * error.
@@ -144,6 +144,7 @@ const { change } = ChangeService.method;
 
 export const linkOperations: readonly LinkOperation[] = [
   http('getLink', 'read', async (api, { code }) => api.getLink({ code })),
+  http('findLink', 'read', async (api, { code, creatorId }) => api.findLink({ externalId: code, creatorId })),
   { name: 'getQrCode', needs: 'read', run: getQrCode },
   http('createLink', 'create', async (api, { creatorId }) => api.createLink({ body: { url, creatorId, reuse: true } })),
   http('listLinks', 'read', async (api, { creatorId }) => api.listLinks({ creatorId, limit: 1000 })),
@@ -196,9 +197,11 @@ export const linkOperations: readonly LinkOperation[] = [
     api.transferLink({ body: { code, creatorId: creatorId === 'ann' ? 'team:ops' : 'ann' } }),
   ),
   http('purgeLink', 'admin', async (api, { code }) => api.purgeLink({ body: { code } })),
+  http('purgeLinks', 'erase', async (api, { code, creatorId }) => api.purgeLinks({ body: { tag: code, creatorId } })),
   http('blockLink', 'admin', async (api, { code }) => api.blockLink({ body: { code } })),
   http('unblockLink', 'admin', async (api, { code }) => api.unblockLink({ body: { code } })),
   grpc(links.getLink, 'read', ({ code }) => ({ code })),
+  grpc(links.findLink, 'read', ({ code, creatorId }) => ({ externalId: code, creatorId })),
   grpc(links.listLinks, 'read', ({ creatorId }) => ({ creatorId })),
   grpc(links.read, 'read', ({ code }) => ({ read: { case: 'get' as const, value: { code } } })),
   grpc(links.read, 'read', ({ creatorId }) => ({ read: { case: 'list' as const, value: { creatorId } } })),

@@ -12,6 +12,7 @@ import type { SingleResult } from '../../core/statemachine/results/command-resul
 import { checkOperation, dedupOf } from '../kv/kv-operations.ts';
 import { aliasWarnings, stopsAliases } from '../links/aliases/affected-aliases.ts';
 import type { AliasDependencies } from '../links/aliases/affected-aliases.ts';
+import { recordWritten } from '../links/external-ids/id-claims.ts';
 import { domainOfNewLink, requireDomain } from '../links/fields/link-domains.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from '../links/fields/link-fields.ts';
 import { withPasswordHash } from '../links/fields/passwords.ts';
@@ -88,6 +89,8 @@ export function newChangeService(dependencies: AliasDependencies, policy: LinkPo
       const apply = async (): Promise<Changed> => applyChange(context, command, options);
       const deletion = linkParts.find((part) => part.type === 'deleteLink');
       const result = await (deletion ? deleteKeepingBlock(context, deletion.code, options, apply) : apply());
+      const written = result.results.flatMap((one) => (one.kind === 'link' ? one.link : []));
+      await recordWritten(context, written.slice(-1), options);
       const results = result.results.map((one, i) =>
         one.kind === 'link'
           ? {

@@ -5,6 +5,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { aliasNames, aliasWarning, stopsAliases } from '../links/aliases/affected-aliases.ts';
+import { claimErrors, recordExternalIds } from '../links/external-ids/id-claims.ts';
+import type { Claimant } from '../links/external-ids/id-claims.ts';
 import { requireDomain } from '../links/fields/link-domains.ts';
 import { LinkFinder } from '../links/reuse/link-finder.ts';
 import type { FinderDependencies } from '../links/reuse/link-finder.ts';
@@ -85,7 +87,7 @@ async function importRows(
     checked = await withTrialLinks(context, checked, options);
     checked = await withAliasNotes(context, checked, options);
   }
-  const plans = withRejectedRepeats(planned, checked);
+  const plans = withRejectedRepeats(planned, await withClaimedIds(context, checked, options));
   const results = plans.map(({ status, code, message, field, reason, differences, leftBehind }): ImportResult => ({
     status,
     code,
@@ -144,6 +146,29 @@ async function permittedUpdate(context: CreateContext, plan: Plan, options: Impo
     return { status: 'invalid', message: error.message };
   }
   return withNotes(plan, plan.message, ...(withWarnings(context.policy, plan.replace.after).warnings ?? []));
+}
+
+/** Rejects the plans whose external ID belongs to another link. A link in the trash may share its ID. */
+async function withClaimedIds(context: CreateContext, plans: readonly Plan[], options: ImportOptions): Promise<Plan[]> {
+  const claimants = new Map<Plan, Claimant>();
+  const trashed: Claimant[] = [];
+  for (const plan of plans) {
+    const { code = '', create, replace } = plan;
+    const link = replace?.after ?? create?.link ?? create?.versions[0]?.link;
+    if (link?.externalId === undefined) continue;
+    const claimant = { ...link, code, revision: replace?.before.link.revision ?? 0 };
+    if (create?.removal?.reason === 'deleted') trashed.push(claimant);
+    else claimants.set(plan, claimant);
+  }
+  if (options.dryRun !== true) await recordExternalIds(context, trashed, options);
+  const errors = await claimErrors(context, [...claimants.values()], options);
+  return plans.map((plan) => {
+    const claimant = claimants.get(plan);
+    const error = claimant && errors.get(claimant);
+    if (error === undefined) return plan;
+    if (!rowErrors.has(error.kind)) throw error;
+    return { status: 'invalid', message: error.message, field: error.field };
+  });
 }
 
 /** Names the aliases of the links that updates stop, or give to another owner. */

@@ -3,7 +3,7 @@
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { attributesOf } from '@shortlink/common/link-attributes.ts';
+import { attributesOf, levelOfAttribute, linkAttributeNames } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import { encodeOrigin } from '@shortlink/common/link-origin.ts';
 import type { LinkOrigin } from '@shortlink/common/link-origin.ts';
@@ -85,7 +85,9 @@ type Caller = Pick<WriteOptions, 'actor'> &
   OwnerRestriction & { readonly isAdmin?: boolean | undefined; readonly defaultCreatorId?: string | undefined };
 
 /** Validates and converts a row. Returns undefined to skip an expired link without a code. @throws ServiceError invalid */
-export function candidateOf(context: CreateContext, row: ImportedLink, caller: Caller): Candidate | undefined {
+export function candidateOf(context: CreateContext, given: ImportedLink, caller: Caller): Candidate | undefined {
+  const warnings: string[] = [];
+  const row = forLevel(given, levelOf(currentMap(context.shards)), warnings);
   const nowMs = context.clock.nowMs();
   const isExpired = row.removalReason === undefined && (row.expiresAtMs ?? Infinity) <= nowMs;
   if (isExpired && row.code === undefined) return undefined;
@@ -93,7 +95,6 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   const { code, domain } = nameOf(context, row);
   const creatorId = row.creatorId ?? caller.defaultCreatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
-  const warnings: string[] = [];
   const whole = { ...row, ...fitDescriptions(row, warnings), creatorId };
   const link =
     row.removalReason === undefined ? withBlock(linkOf(context, whole, whole), row.blocked === true) : undefined;
@@ -108,6 +109,15 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
     warnings.push(`the history was ignored: ${asServiceError(error).message}`);
   }
   return withExpiredLink(context, whole, { code, domain, link, removal, versions, warnings, given: row });
+}
+
+/** Omits the attributes that the cluster cannot store yet. None of them restricts a link. */
+function forLevel(row: ImportedLink, level: number, warnings: string[]): ImportedLink {
+  const fields: LinkAttributeChanges = row;
+  const ignored = linkAttributeNames.filter((name) => levelOfAttribute(name) > level && fields[name]);
+  for (const name of ignored)
+    warnings.push(`${name} requires feature level ${levelOfAttribute(name)}, so it was ignored`);
+  return ignored.length === 0 ? row : { ...row, ...Object.fromEntries(ignored.map((name) => [name, undefined])) };
 }
 
 /** Gives an expired link its fields and its owner, unless the row only reserves a code. */

@@ -4,6 +4,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
+import { hasExternalId } from '../links/external-ids/id-claims.ts';
+import { useIdRecords } from '../links/external-ids/id-records.ts';
 import type { ReuseContext } from '../links/write/reuse-links.ts';
 import { readHolders, readStates } from '../shared/code-holders.ts';
 import type { Holder } from '../shared/code-holders.ts';
@@ -34,6 +36,7 @@ export async function planImport(
     holders: new Map<string, Holder | undefined>(),
     states: new Map<string, readonly Link[]>(),
     key: reuse && derived.length > 0 ? await context.finder.key(options) : undefined,
+    identified: await identifiedCodes(context, derived, options),
     similar: new Map<Candidate, readonly string[]>(),
     descriptions: new Set(reuse ? derived.map(({ link }) => descriptionOf(link)) : []),
   };
@@ -78,6 +81,25 @@ async function withTwinNotes(context: ReuseContext, plans: readonly Plan[], opti
     const note = `the destination already has the link "${twin}"; to update that link instead, give the row its code`;
     return withNotes({ ...plan, reason: undefined }, plan.message, note);
   });
+}
+
+/** Returns the codes of the links that have the external IDs of these rows. */
+async function identifiedCodes(
+  context: ReuseContext,
+  rows: readonly LiveRow[],
+  { deadlineMs }: ImportOptions,
+): Promise<ReadonlyMap<Candidate, string | undefined>> {
+  const items = rows
+    .map((row) => ({ row, creatorId: row.link.creatorId, externalId: row.link.externalId }))
+    .filter(hasExternalId);
+  return new Map(
+    await useIdRecords(
+      context,
+      items,
+      { deadlineMs },
+      (record, { row }) => [row, record.current()?.link.code] as const,
+    ),
+  );
 }
 
 /** Like `readHolders`, but with one read per shard for the unused codes and live links, which are nearly all. */

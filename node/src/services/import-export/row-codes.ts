@@ -54,7 +54,8 @@ export function* contentCodes(
   const { url, title, tags, notes, expiredUrl, forwardQuery, rules } = link;
   const stated = lacksHash(given) ? { ...link, passwordHash: undefined } : link;
   const restrictions = hashedRestrictions.map((name) => stated[name]);
-  const content = [url, title, tags, notes, creatorId, expiredUrl, forwardQuery, rules, restrictions];
+  const id = link.externalId === undefined ? [] : [link.externalId];
+  const content = [url, title, tags, notes, creatorId, expiredUrl, forwardQuery, rules, restrictions, ...id];
   // Rows with other options may have taken the numbered codes, so the last one depends on those options.
   for (const salt of [0, 1, 2, 3, unhashedOptions.map((name) => link[name])]) {
     let hash = sha256(utf8(JSON.stringify([salt, content])));

@@ -27,6 +27,8 @@ export interface Knowledge {
   readonly states: ReadonlyMap<string, readonly Link[]>;
   /** The cluster's key, once a row has needed it. */
   readonly key: Uint8Array | undefined;
+  /** The code of the link that has a row's external ID. */
+  readonly identified: ReadonlyMap<Candidate, string | undefined>;
   /** With `reuse`, the codes that the search index has for a row's destination. */
   readonly similar: ReadonlyMap<Candidate, readonly string[]>;
   /** With `reuse`, the `descriptionOf` every row in the request. */
@@ -86,7 +88,10 @@ export class RowPlanner {
   }
 
   #planDerived(row: LiveRow): Plan {
-    const { reuse = false } = this.#options;
+    const identified = this.#known.identified.get(row);
+    const holder = identified === undefined ? undefined : this.#at(identified);
+    if (holder !== undefined) return this.#existing(row, holder);
+    const reuse = this.#options.reuse === true && row.link.externalId === undefined;
     const note = this.#derivationNote(row);
     const sequences = this.#contentSequences(row);
     const own = sequences.flatMap(({ used }) => used).filter((used) => this.#belongsTo(row, used));
@@ -120,9 +125,11 @@ export class RowPlanner {
         // Such a row's unkeyed codes are only looked up, and they exist only in the full alphabet.
         return isExclusive(row) && key === undefined ? this.#probe(codesIn('full')) : this.#probeAlphabets(codesIn);
       });
-    if (!isExclusive(row)) return probe();
+    const hasId = row.link.externalId !== undefined;
+    if (!isExclusive(row) && !hasId) return probe();
     const { key } = this.#known;
     this.lacksKey = key === undefined;
+    if (hasId) return key === undefined ? [] : probe(key);
     // Rows that differ only in `source.key` have the same unkeyed codes. Such a link stays with the first of them.
     const unkeyed = row.code === undefined && row.given.source?.isRepeat === true ? [] : probe();
     return key === undefined ? unkeyed : [...probe(key), ...unkeyed];
@@ -245,7 +252,8 @@ function wasChanged({ revision, createRevision }: Link): boolean {
 
 /** Whether the link matches the row, or may have matched it before it was restricted. */
 function wasReusable(row: LiveRow, { code, link }: UsedCode): boolean {
-  if (link === undefined || !hasWantedPlace({ ...link, code }, wantedOf(row))) return false;
+  if (link === undefined || link.externalId !== undefined) return false;
+  if (!hasWantedPlace({ ...link, code }, wantedOf(row))) return false;
   return differencesOf(row, link).every((name) => wasChanged(link) && restrictions.has(name));
 }
 

@@ -24,6 +24,10 @@ import { recordedAliases } from './aliases/alias-records.ts';
 import type { RecordedAliases } from './aliases/alias-records.ts';
 import { areAliasesRecorded } from './aliases/alias-scan.ts';
 import { targetStatuses } from './aliases/alias-targets.ts';
+import { findByExternalId } from './external-ids/find-by-id.ts';
+import type { IdQuery } from './external-ids/find-by-id.ts';
+import { recordWritten } from './external-ids/id-claims.ts';
+import type { KeptLink } from './external-ids/id-records.ts';
 import type { HostLists } from './fields/host-lists.ts';
 import { knownCode } from './fields/link-codes.ts';
 import type { LinkPolicy, NewLink, OwnerRestriction } from './fields/link-fields.ts';
@@ -33,8 +37,10 @@ import { listAcrossShards } from './link-pages.ts';
 import type { LinkPage, ListQuery } from './link-pages.ts';
 import { linkHistory, restoreLink } from './retention/link-history.ts';
 import type { HistoryEntry, RestoreOptions } from './retention/link-history.ts';
-import { purgeLink } from './retention/purge-link.ts';
+import { purgeLink, remainingCopies } from './retention/purge-link.ts';
 import type { Purged } from './retention/purge-link.ts';
+import { purgeMatching } from './retention/purge-matching.ts';
+import type { PurgedLinks, PurgeQuery, TagSearch } from './retention/purge-matching.ts';
 import { resetClicks } from './retention/reset-clicks.ts';
 import type { ResetOptions } from './retention/reset-clicks.ts';
 import { listTrash } from './retention/trash.ts';
@@ -98,6 +104,10 @@ export interface LinksService {
   resetClicks(code: string, options: ResetOptions): Promise<Link>;
   /** Erases a live, deleted or expired link of any creator. */
   purge(code: string, options: MutationOptions): Promise<Purged>;
+  /** Erases one owner's links that have an external ID or a tag. */
+  purgeMatching(query: PurgeQuery, options: WriteOptions): Promise<PurgedLinks>;
+  /** Returns the live or expired link that has an external ID. */
+  find(query: IdQuery, options: WriteOptions & OwnerRestriction): Promise<KeptLink>;
   trash(query: TrashQuery, options: QueryOptions & OwnerRestriction): Promise<TrashPage>;
   /** Returns when the link with this latest version is discarded, or undefined if it is live or kept indefinitely. */
   keptUntilMs(latest: LinkVersion): number | undefined;
@@ -110,7 +120,7 @@ export interface LinksService {
  * are not combined.
  */
 export function newLinksService(
-  dependencies: FinderDependencies,
+  dependencies: FinderDependencies & TagSearch,
   policy: LinkPolicy,
   soon: (run: () => void) => void = (run) => run(),
 ): LinksService {
@@ -167,7 +177,12 @@ export function newLinksService(
     transfer: async (code, creatorId, options) => transferLink(context, knownCode(code), creatorId, options),
     setBlocked: async (code, blocked, options) => blockLink(context, knownCode(code), blocked, options),
     resetClicks: async (code, options) => resetClicks(context, knownCode(code), options),
-    purge: (code, options) => purgeLink(context, code, options),
+    purge: async (code, options) => {
+      await purgeLink(context, code, options);
+      return remainingCopies(context);
+    },
+    purgeMatching: async (query, options) => purgeMatching(context, query, options),
+    find: async (query, options) => findByExternalId(context, query, options),
     trash: (query, options) => listTrash(context, query, options),
     keptUntilMs: (latest) => keptUntilMs(policy, latest),
     expiredKeepMs: () => policy.keepExpiredMs,
@@ -184,6 +199,7 @@ async function updateLink(
   await checkUpdates(context, [command], options);
   const result = await proposeCommand(context.shards, command, options);
   if (result.kind !== 'link') return failChange(context, command.code, result, options);
+  if (changes.externalId) await recordWritten(context, [result.link], options);
   return withChangeWarnings(context, result.link, changes, options);
 }
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and writes many records of one kind, with few requests to each shard.
-import type { ShardId } from '@shortlink/common/ids.ts';
+import { defined } from '@shortlink/common/assert.ts';
+import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import type { ReadOp, RecordEntry } from '../../core/statemachine/reads/reads.ts';
-import { recordRoutingKey, recordSuffix } from '../../core/statemachine/rows/record-row.ts';
+import { recordIdOf, recordRoutingKey, recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { linearizable } from '../shared/dependencies.ts';
@@ -16,6 +17,8 @@ export interface RecordChange {
   /** Undefined deletes the record. */
   readonly value: Uint8Array | undefined;
   readonly expiresAtMs?: number | undefined;
+  /** The revision that the record must have, or 0 if it must not exist. */
+  readonly ifRevision?: Revision | undefined;
 }
 
 const recordsPerRequest = 250;
@@ -49,27 +52,27 @@ export async function getRecords(
   return found;
 }
 
-/** The changes are unconditional, and not atomic. @throws ServiceError */
+/** The changes are not atomic. Returns the IDs of the records that lacked the required revision. @throws ServiceError */
 export async function changeRecords(
   dependencies: ServiceDependencies,
   kind: RecordKind,
   changes: readonly RecordChange[],
   options: CallOptions,
-): Promise<void> {
+): Promise<ReadonlySet<string>> {
   const { shards } = dependencies;
-  const commands = changes.map(({ id, value, expiresAtMs }) => {
+  const commands = changes.map(({ id, value, expiresAtMs, ifRevision }) => {
     const key = recordSuffix(kind, id);
-    return {
-      type: 'writeRecord',
-      dedup: ownDedup(dependencies),
-      key,
-      value,
-      expiresAtMs,
-      ifRevision: undefined,
-    } as const;
+    return { type: 'writeRecord', dedup: ownDedup(dependencies), key, value, expiresAtMs, ifRevision } as const;
   });
-  for (const [shard, own] of Map.groupBy(commands, ({ key }) => shardOf(shards, key)))
-    while (own.length > 0)
-      for (const result of await shards.write(shard, own.splice(0, recordsPerRequest), options))
-        if (result.kind !== 'kv') throw failureOf(result);
+  const mismatched = new Set<string>();
+  for (const [shard, own] of Map.groupBy(commands, ({ key }) => shardOf(shards, key))) {
+    while (own.length > 0) {
+      const some = own.splice(0, recordsPerRequest);
+      for (const [i, result] of (await shards.write(shard, some, options)).entries()) {
+        if (result.kind === 'revisionMismatch') mismatched.add(recordIdOf(defined(some[i], 'command').key));
+        else if (result.kind !== 'kv') throw failureOf(result);
+      }
+    }
+  }
+  return mismatched;
 }

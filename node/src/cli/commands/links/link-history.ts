@@ -5,7 +5,7 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
-import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
+import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { cells } from '../../output/cells.ts';
 import { linkText } from '../../output/link-text.ts';
@@ -69,36 +69,6 @@ export const linkRestore = command({
     const link = await clientOf(apiOf(flags)).restoreLink({ body, idempotencyKey: flags['idempotency-key'] });
     printWarnings(io, link);
     printResult(io, flags.output, link, () => linkText(link));
-  },
-});
-
-export const linkPurge = command({
-  path: ['link', 'purge'],
-  summary: 'Permanently erase a link with its history and clicks',
-  details: [
-    'Works on live, deleted and expired links, and cannot be undone. Requires the admin scope.',
-    'The code stays reserved: no restore or import can bring the link back.',
-  ],
-  args: [codeArgument],
-  flags: { ...ackFlags, ...clientFlags },
-  run: async ({ flags, args, io }) => {
-    const code = await codeOf(apiOf(flags), args.code);
-    const purged = await clientOf(apiOf(flags)).purgeLink({ body: { code } });
-    const { objectStoreUntil, backupsUntil, otherCopies = [] } = purged;
-    const lines = [
-      `purged ${args.code}`,
-      objectStoreUntil === undefined
-        ? 'The cluster has no object store.'
-        : `The object store keeps its data until ${objectStoreUntil} at the latest.`,
-      backupsUntil === undefined
-        ? 'The cluster has no backup bucket.'
-        : `Backups keep its data until ${backupsUntil}, and at least until a newer backup exists.`,
-      ...(objectStoreUntil === undefined ? [] : ['A versioned bucket keeps it until its noncurrent versions expire.']),
-      ...otherCopies.map((copy) => `No date covers ${copy}.`),
-      'Restoring the cluster to an earlier time brings the link back.',
-    ];
-    printResult(io, flags.output, purged, () => lines.join('\n'));
-    printWarnings(io, purged);
   },
 });
 

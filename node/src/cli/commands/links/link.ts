@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, shows, updates and deletes short links (`shortlink link …`).
+import type { Link } from '@shortlink/client/api.gen.ts';
 import { isDotSegment } from '@shortlink/client/paths.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -99,14 +100,24 @@ export const linkCreate = command({
 export const linkGet = command({
   path: ['link', 'get'],
   summary: 'Show a link',
-  args: [codeArgument],
-  flags: { ...teamFlags, ...readFlags },
-  run: async ({ flags, args, io }) => {
+  args: [{ ...codeArgument, optional: true }],
+  flags: {
+    'external-id': { kind: 'string', help: 'Find the link by this ID instead of its code, even if it has expired.' },
+    'creator-id': { kind: 'string', verbatim: true, help: 'With --external-id, the owner. Defaults to you.' },
+    ...teamFlags,
+    ...readFlags,
+  },
+  run: async ({ flags, args: { code }, io }) => {
+    const { 'external-id': externalId, 'creator-id': creatorId, consistency } = flags;
     const age = new StalenessWarning();
     const client = clientOf({ ...apiOf(flags), onAge: age.add });
-    const link = await client
-      .getLink({ code: await pathCodeOf(apiOf(flags), args.code), consistency: flags.consistency })
-      .finally(() => age.print(io));
+    const read = async (): Promise<Link> => {
+      if (code === undefined && externalId !== undefined) return client.findLink({ externalId, creatorId });
+      if (code === undefined || (externalId ?? creatorId) !== undefined)
+        throw new CliError('usage', 'specify either a code, or --external-id with an optional --creator-id');
+      return client.getLink({ code: await pathCodeOf(apiOf(flags), code), consistency });
+    };
+    const link = await read().finally(() => age.print(io));
     printResult(io, flags.output, link, () => linkText(link));
   },
 });

@@ -27,6 +27,7 @@ export const recordKinds = {
   reuseKey: 24,
   linkAlias: 25,
   aliasScan: 26,
+  externalId: 27,
   submittedForm: 29,
   clickSegment: 30,
   clickRow: 31,

@@ -18,7 +18,7 @@ import type { CommandResult } from '../../../core/statemachine/results/command-r
 import { linkSuffix, namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { versionsOf } from '../../../core/statemachine/rows/link-history.ts';
 import { decodeLinkRow, encodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
-import { encodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
+import { decodeRecordRow, encodeRecordRow, recordIdOf } from '../../../core/statemachine/rows/record-row.ts';
 import type { AdminRequest, AdminResponse } from '../../../ports/admin.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Row } from '../../../ports/kv-engine.ts';
@@ -75,7 +75,7 @@ export class StagedLinks implements Shards {
   }
 
   /**
-   * The records of aliases, and the key of derived codes if a row needed it. A later import into the cluster finds its
+   * The records of aliases and external IDs, and the key of derived codes if a row needed it. A later import into the cluster finds its
    * links with that key.
    */
   get records(): readonly Row[] {
@@ -120,8 +120,14 @@ export class StagedLinks implements Shards {
     const timeMs = this.#advanceTime();
     return operations.map((operation) => {
       const { type } = operation;
-      // The import service reads its key only before it writes it.
-      if (type === 'record') return { kind: 'records', records: [], next: undefined };
+      if (type === 'record') {
+        const record = decodeRecordRow(this.#records.get(toHex(operation.key))?.value);
+        return {
+          kind: 'records',
+          records: record ? [{ ...record, id: recordIdOf(operation.key) }] : [],
+          next: undefined,
+        };
+      }
       assert(type === 'link' || type === 'linkHistory' || type === 'linkBlock', 'a bulk load only reads links');
       const { code } = operation;
       const value = this.#store.get(stagedKey(linkSuffix(code)));

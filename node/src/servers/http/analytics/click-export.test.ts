@@ -91,7 +91,12 @@ test('exports one row per link, and every combination once across pages', async 
 });
 
 test('a CSV file is named after its selection, and has the short URL, title and destination of each link', async () => {
-  await create('sale', { tags: ['spring'], title: '=Sale, "now"', url: 'https://example.com/?utm_source=Mail' });
+  await create('sale', {
+    tags: ['spring'],
+    title: '=Sale, "now"',
+    url: 'https://example.com/?utm_source=Mail',
+    externalId: 'Order-7',
+  });
   await create('other');
   await add('sale', { count: 3, scan: true }, { at: '2029-01-01' });
   const response = await download('tag=spring&scan=true&from=2030-03-04&timeZone=Europe/Berlin&format=csv');
@@ -100,10 +105,11 @@ test('a CSV file is named after its selection, and has the short URL, title and 
     `attachment; filename="clicks-advent-gr--e.csv"; filename*=UTF-8''clicks-advent-gr%C3%BC%C3%9Fe.csv`,
   );
   expect((await response.text()).split('\n')).toEqual([
-    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total,from,to,timeZone,filters',
-    `sale,https://go.example/sale,"'=Sale, ""now""",https://example.com/?utm_source=Mail,spring,ann,mail,none,none,false,3,3,0,0,,2030-03-04,2030-03-10,Europe/Berlin,"tag=spring; scan=true"`,
+    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total,from,to,timeZone,filters,externalId',
+    `sale,https://go.example/sale,"'=Sale, ""now""",https://example.com/?utm_source=Mail,spring,ann,mail,none,none,false,3,3,0,0,,2030-03-04,2030-03-10,Europe/Berlin,"tag=spring; scan=true",Order-7`,
     '',
   ]);
+  expect(await (await download('code=sale&rows=combinations&format=csv')).text()).toMatch(/,externalId\n.*,Order-7\n/);
   expect((await download('code=missing&format=csv')).status).toBe(404);
 });
 

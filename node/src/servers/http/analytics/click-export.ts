@@ -97,6 +97,7 @@ function linkRowJson({ link, clicks, scans, bots, previews, utm }: LinkRow, shor
       url: fields.url,
       tags: fields.tags ?? [],
       creatorId: fields.creatorId,
+      externalId: fields.externalId,
       ...utm,
     }),
     deleted: isDeleted(link),
@@ -110,6 +111,7 @@ function linkRowJson({ link, clicks, scans, bots, previews, utm }: LinkRow, shor
 function combinationJson({ link, startMs, lengthMs, kind, isScan, omitted, count, ...details }: CombinationRow) {
   return {
     code: link.code,
+    externalId: link.fields?.externalId,
     deleted: isDeleted(link),
     start: formatTimestamp(startMs),
     minutes: lengthMs / 60_000,

@@ -47,6 +47,8 @@ it.each(Object.entries(extras))('does not write %s below level 12', async (name,
     await api.request('PATCH', '/api/v1/links/a', { body: { [name]: value } }),
     await api.request('POST', '/api/v1/links:import', { body: { links: [{ url, code: 'b', [name]: value }] } }),
   ];
+  expect(responses.map(({ status }) => status)).toEqual([412, 412, 200]);
+  expect((await api.request('GET', '/api/v1/links/b')).body).toMatchObject({ url });
   for (const { body } of responses) expect(JSON.stringify(body)).toContain(`${name} requires feature level 12`);
 });
 

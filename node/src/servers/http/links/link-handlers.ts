@@ -60,6 +60,7 @@ export function linkHandlers(
       const targets = await targetStatuses([link], options);
       return { ...linkJson(link, shortUrls), usedVisits: used || undefined, targetStatus: targets.get(link.code) };
     },
+    findLink: async (query, { options }) => linkJson((await links.find(query, options)).link, shortUrls),
     getQrCode: async ({ code, ...image }, { options, setHeader }) => {
       const link = await links.get(code, options);
       const status = (await targetStatuses([link], options)).get(link.code) ?? 'active';

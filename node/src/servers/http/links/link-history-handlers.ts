@@ -5,6 +5,7 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
+import type { Purged } from '../../../services/links/retention/purge-link.ts';
 import type { Handlers } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 
@@ -34,14 +35,13 @@ export function linkHistoryHandlers(links: LinksService, shortUrls: ShortUrls): 
       ),
     resetClicks: async ({ body: { code } }, { options }) => linkJson(await links.resetClicks(code, options), shortUrls),
     purgeLink: async ({ body: { code } }, { options }) => {
-      const { objectStoreUntilMs, backupsUntilMs, otherCopies } = await links.purge(code, options);
+      const purged = await links.purge(code, options);
       const warnings = await links.aliasWarnings(code, options);
-      return {
-        warnings: warnings.length === 0 ? undefined : warnings,
-        objectStoreUntil: objectStoreUntilMs === undefined ? undefined : formatTimestamp(objectStoreUntilMs),
-        backupsUntil: backupsUntilMs === undefined ? undefined : formatTimestamp(backupsUntilMs),
-        otherCopies: otherCopies.length === 0 ? undefined : [...otherCopies],
-      };
+      return { warnings: warnings.length === 0 ? undefined : warnings, ...copiesJson(purged) };
+    },
+    purgeLinks: async ({ body }, { options }) => {
+      const { codes, blockedCodes, nextCursor, warnings, ...purged } = await links.purgeMatching(body, options);
+      return { codes, blockedCodes, nextCursor, ...(warnings.length > 0 && { warnings }), ...copiesJson(purged) };
     },
     getExpiryPolicy: async () => {
       const keepMs = links.expiredKeepMs();
@@ -60,5 +60,13 @@ export function linkHistoryHandlers(links: LinksService, shortUrls: ShortUrls): 
         nextCursor: cursor,
       };
     },
+  };
+}
+
+function copiesJson({ objectStoreUntilMs, backupsUntilMs, otherCopies }: Purged) {
+  return {
+    objectStoreUntil: objectStoreUntilMs === undefined ? undefined : formatTimestamp(objectStoreUntilMs),
+    backupsUntil: backupsUntilMs === undefined ? undefined : formatTimestamp(backupsUntilMs),
+    otherCopies: otherCopies.length === 0 ? undefined : [...otherCopies],
   };
 }

@@ -81,6 +81,7 @@ export const bodyOwners: {
   // A repeated import derives its codes from the owner, so it must keep an ID under which it has created links.
   importLinks: (body) => [...field(body, 'defaultCreatorId', 'filter'), ...body.links.flatMap(importedOwner)],
   transferLink: (body) => [...field(body, 'creatorId', 'grant'), ...field(body, 'ifCreatorId', 'exact')],
+  purgeLinks: (body) => field(body, 'creatorId', 'filter'),
   createSharedReport: (body) => field(body, 'creatorId', 'filter'),
   updateSharedReport: (body) => field(body, 'creatorId', 'grant'),
   createWebhook: (body) => field(body, 'creatorId', 'grant'),

@@ -106,9 +106,9 @@ export function clickCsv(
 
 const exportColumns = {
   links:
-    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total,from,to,timeZone,filters',
+    'code,shortUrl,title,url,tags,creatorId,utmSource,utmMedium,utmCampaign,deleted,clicks,scans,bots,previews,total,from,to,timeZone,filters,externalId',
   combinations:
-    'code,deleted,start,minutes,kind,country,device,os,browser,app,referrer,scan,rule,omitted,count,destination,utmSource,utmMedium,utmCampaign',
+    'code,deleted,start,minutes,kind,country,device,os,browser,app,referrer,scan,rule,omitted,count,destination,utmSource,utmMedium,utmCampaign,externalId',
 } as const;
 
 type ExportedRow = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;

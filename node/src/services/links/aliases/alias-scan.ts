@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records the aliases that may lack a record: those of a cluster that was formed without alias records, and those of a
 // restored cluster, whose shards may differ in age. The node that leads the first shard reads all links once, and stores
-// its position. Writing a record twice is harmless, so the leader may change at any time.
+// its position. Writing a record twice is harmless, so the leader may change at any time. The same pass records external
+// IDs, which a restore can also leave without records.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { hasFields, isCount, isFlag, isOptional, isText } from '@shortlink/common/shape.ts';
@@ -15,6 +16,7 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import type { JobTools } from '../../shared/leader-jobs.ts';
+import { recordExternalIds } from '../external-ids/id-claims.ts';
 import { recordAliases } from './alias-records.ts';
 
 interface Progress {
@@ -129,7 +131,9 @@ export class AliasScan {
         const removedCodes = page.removed.map(({ code }) => code);
         const histories = await readStates(this.#tools, removedCodes, options);
         const removed = [...histories.values()].flatMap((states) => states.slice(0, 1));
-        await recordAliases(this.#tools, [...page.links, ...removed], options);
+        const links = [...page.links, ...removed];
+        await recordAliases(this.#tools, links, options);
+        await recordExternalIds(this.#tools, links, options);
         if (page.next === undefined) break;
         after = page.next;
         if (++pages === pagesPerRound || this.#jobs.isStopped) return after;

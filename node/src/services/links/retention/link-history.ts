@@ -15,6 +15,7 @@ import { requestDedup, writeOptionalNumber } from '../../shared/idempotency-keys
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { failureOf, foreignLink, gone, notFound } from '../../shared/result-errors.ts';
 import { recordAliases } from '../aliases/alias-records.ts';
+import { recordWritten } from '../external-ids/id-claims.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { checkRestore } from '../write/write-rules.ts';
@@ -82,6 +83,7 @@ export async function restoreLink(context: CreateContext, code: string, options:
   const command = { type: 'restoreLink', dedup, code, revision, ...conditions } as const;
   const result = await proposeCommand(context.shards, command, options);
   if (result.kind !== 'link') throw failureOf(result);
+  await recordWritten(context, [result.link], options);
   return result.link;
 }
 

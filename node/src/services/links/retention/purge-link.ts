@@ -2,6 +2,7 @@
 // Erases a link with its history, visit count, clicks and shared reports, and reports how long copies of that data remain.
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
+import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { eraseEntries } from '../../attention/storage/attention-records.ts';
 import { eraseClicks } from '../../click-storage/erase-clicks.ts';
@@ -13,6 +14,7 @@ import { ownDedup, requestDedup } from '../../shared/idempotency-keys.ts';
 import { seriesRevision } from '../../shared/link-series.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { failureOf, notFound } from '../../shared/result-errors.ts';
+import { forgetExternalIds } from '../external-ids/id-claims.ts';
 import { knownCode } from '../fields/link-codes.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { otherCopies } from './other-copies.ts';
@@ -32,12 +34,21 @@ export interface Purged {
   readonly otherCopies: readonly string[];
 }
 
+interface PurgeOptions extends WriteOptions {
+  /** If set, the link is purged only if it is still kept, and its last state passes this test. */
+  readonly onlyIf?: (link: Link) => boolean;
+}
+
 /**
- * Erases the link's clicks first and the link itself last, so that a purge that fails midway can be repeated. @throws
- * ServiceError
+ * Erases the link's clicks before the link itself, so that a purge that fails midway can be repeated. Returns false if
+ * `onlyIf` kept the link. @throws ServiceError
  */
-export async function purgeLink(context: CreateContext, given: string, options: WriteOptions): Promise<Purged> {
-  const { shards, clock, policy } = context;
+export async function purgeLink(
+  context: CreateContext,
+  given: string,
+  { onlyIf, ...options }: PurgeOptions,
+): Promise<boolean> {
+  const { shards } = context;
   const code = knownCode(given);
   const shard = shardOfCode(currentMap(shards), code);
   const [found] = await shards.read(shard, [{ type: 'linkHistory', code }], {
@@ -46,6 +57,7 @@ export async function purgeLink(context: CreateContext, given: string, options: 
   });
   if (found?.kind === 'notFound') throw notFound();
   const latest = found?.kind === 'linkHistory' ? found.versions[0]?.link : undefined;
+  if (onlyIf !== undefined && (latest === undefined || !onlyIf(latest))) return false;
   try {
     await eraseClicks(context, { code, latest }, options);
     await eraseEntries(context, code, options);
@@ -63,12 +75,19 @@ export async function purgeLink(context: CreateContext, given: string, options: 
     // A concurrent change may have recorded another event before the purge.
     const hasNewEvents = await redactEvents(context, code, result.revision, options);
     if (hasNewSeries || hasNewEvents) await renewMarker(context, code, options);
+    const states = found?.kind === 'linkHistory' ? found.versions.map(({ link }) => link) : [];
+    await forgetExternalIds(context, states, options);
   } catch (cause) {
     if (!(cause instanceof ServiceError)) throw cause;
     const message = `the purge may be incomplete, so repeat it: ${cause.message}`;
     const kind = errorKinds[cause.kind].retryable ? 'timeout' : cause.kind;
     throw new ServiceError(kind, message, { retryAfterMs: cause.retryAfterMs, cause });
   }
+  return true;
+}
+
+/** Returns how long copies remain of the data that was just purged. */
+export function remainingCopies({ shards, clock, policy }: CreateContext): Purged {
   const { eraseWithinMs, backupKeepMs } = policy;
   const others = otherCopies(currentMap(shards), clock.nowMs());
   if (eraseWithinMs === undefined)

@@ -57,8 +57,10 @@ export function visibleDifferences(a: Behavior, b: Behavior): readonly string[] 
   ];
 }
 
+/** A link with an external ID belongs to one record of its application, and is erased with it. */
 export function isReusable(link: Link, wanted: WantedLink): boolean {
   return (
+    link.externalId === undefined &&
     hasWantedPlace(link, wanted) &&
     hasWantedTags(link, wanted.tags) &&
     visibleDifferences(link, wanted.link).length === 0

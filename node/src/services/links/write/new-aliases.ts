@@ -41,23 +41,29 @@ export async function withRecordedAliases(
   return drawn;
 }
 
-/** Generates a code in the shard that the command's idempotency key selects. @throws ServiceError */
-async function freeCode(
-  context: CreateContext,
+/** @throws ServiceError */
+async function freeCode(context: CreateContext, command: CreateLink, options: CallOptions): Promise<string> {
+  for (let draw = 0; draw < codeDrawsMax; draw++) {
+    const code = drawnCode(context, command);
+    if (code !== undefined && (await readHolders(context, [code], options)).size === 0) return code;
+  }
+  throw codesExhausted();
+}
+
+/** Generates a code, which may be taken, in the shard that the command's idempotency key selects. */
+export function drawnCode(
+  { shards, policy, random }: CreateContext,
   { dedup, codeLength, domain }: CreateLink,
-  options: CallOptions,
-): Promise<string> {
-  const { shards, policy, random } = context;
+): string | undefined {
   const shard = defined(shardOf(currentMap(shards), routingPoint(dedup.key, codeLength)), 'shard of a create');
   const alphabet = lacksUnambiguousCodes(shard, codeLength) ? 'full' : alphabetsOf(policy)[0];
   const space = codeSpace(shard, codeLength, alphabet);
   for (let draw = 0; draw < codeDrawsMax; draw++) {
     const code = joinCode(drawCode(space, random), domain);
     // Appending the domain can move a shard's last code into the next shard's range.
-    if (!inRange(shard, utf8(code))) continue;
-    if ((await readHolders(context, [code], options)).size === 0) return code;
+    if (inRange(shard, utf8(code))) return code;
   }
-  throw codesExhausted();
+  return undefined;
 }
 
 export function codesExhausted(): ServiceError {

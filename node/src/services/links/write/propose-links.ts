@@ -39,6 +39,7 @@ import type {
   Settle,
 } from './create-request.ts';
 import { rerouted, routedByKey, routedFreely } from './create-routing.ts';
+import { findOrCreate, isIdentified } from './identified-links.ts';
 import { withWarnings } from './link-warnings.ts';
 import { codesExhausted, createsAlias, withRecordedAliases } from './new-aliases.ts';
 import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
@@ -109,11 +110,14 @@ async function createAll(
     : settle;
   const create = (some: readonly CheckedRequest[], onOutcome: Settle): Promise<unknown> =>
     Promise.all(groupLinks(context, some).map((units) => propose(context, { units, options, redraws: 0 }, onOutcome)));
-  if (permitted.some(hasReuse)) {
-    const ordinary = permitted.filter((request) => !hasReuse(request));
+  if (permitted.some(mayExist)) {
+    const call = { options, settle: warned, create };
+    const ordinary = permitted.filter((request) => !mayExist(request));
+    const reusing = permitted.filter((request) => request.link.reuse === true && !isIdentified(request));
     await Promise.all([
       create(ordinary, warned),
-      reuseOrCreate(context, permitted.filter(hasReuse), { options, settle: warned, create }),
+      reuseOrCreate(context, reusing, call),
+      findOrCreate(context, permitted.filter(isIdentified), call),
     ]);
   } else {
     await create(permitted, warned);
@@ -132,8 +136,8 @@ async function warnOfSpellings(
     settle(index, outcome.ok ? { ok: true, link: withSpellingWarning(outcome.link, warnings) } : outcome);
 }
 
-function hasReuse({ link }: CheckedRequest): boolean {
-  return link.reuse === true;
+function mayExist(request: CheckedRequest): boolean {
+  return request.link.reuse === true || isIdentified(request);
 }
 
 /** A command and the links that it creates. */

@@ -20,7 +20,7 @@ export interface ReuseContext extends CreateContext {
   readonly finder: LinkFinder;
 }
 
-interface ReuseCall {
+export interface ReuseCall {
   readonly options: CallOptions;
   readonly settle: Settle;
   /** Creates links without looking for existing ones. */
@@ -51,7 +51,7 @@ export async function reuseOrCreate(
         settle(index, { ok: true, link: { ...withWarnings(context.policy, finding.link), reused: true } });
       } else if (link.code === undefined && finding.kind === 'unused' && round < derivedCodesMax) {
         mayRetry.add(index);
-        creates.push(withDerivedCode(context, request, finding.code));
+        creates.push(withChosenCode(context, request, finding.code));
       } else {
         if (round === 0) mayRetry.add(index);
         creates.push(request);
@@ -74,7 +74,7 @@ function wantedOf({ link }: CheckedRequest): WantedLink {
 }
 
 /** The client's idempotency key is not used, because a shard would reject it with a second code. */
-function withDerivedCode(context: CreateContext, request: CheckedRequest, code: string): CheckedRequest {
+export function withChosenCode(context: CreateContext, request: CheckedRequest, code: string): CheckedRequest {
   const link = { ...request.link, code, domain: undefined };
   const command = createLinkCommand(context, link, requestKey(undefined, context.random), 0);
   return { ...request, link, command: { ...command, reuseDeadCodes: false, actors: actorsOf([request.actor]) } };

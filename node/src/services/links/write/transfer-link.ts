@@ -4,10 +4,12 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { checkRevision } from '../../shared/check-revision.ts';
+import { readHolders } from '../../shared/code-holders.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { requestDedup, writeOptionalNumber } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { failureOf } from '../../shared/result-errors.ts';
+import { claimExternalId, recordExternalIds, recordWritten } from '../external-ids/id-claims.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
 import { checkTransfer } from './write-rules.ts';
@@ -33,7 +35,25 @@ export async function transferLink(
   const canonical = writeOptionalNumber(new ByteWriter().text('transferLink').text(code).text(creatorId), ifRevision);
   const dedup = requestDedup(dependencies, options, canonical.finish());
   const command = { type: 'transferLink', dedup, code, creatorId, ifRevision, ifCreator } as const;
+  await claimForReceiver(dependencies, code, creatorId, options);
   const result = await proposeCommand(dependencies.shards, command, options);
   if (result.kind !== 'link') throw failureOf(result);
+  await recordWritten(dependencies, [result.link], options);
   return result.link;
+}
+
+/** A merge must move every link, so it can leave a person with two links that have the same ID. @throws ServiceError */
+async function claimForReceiver(
+  dependencies: ServiceDependencies,
+  code: string,
+  creatorId: string,
+  options: TransferOptions,
+): Promise<void> {
+  const { link, removal } = (await readHolders(dependencies, [code], options)).get(code) ?? {};
+  // The shard rejects this transfer, and an error from here would reveal the link's ID.
+  if (link === undefined || (options.ifCreator ?? link.creatorId) !== link.creatorId) return;
+  const received = { ...link, creatorId };
+  if (options.isSamePerson === true || removal === 'deleted')
+    await recordExternalIds(dependencies, [received], options);
+  else await claimExternalId(dependencies, received, options);
 }

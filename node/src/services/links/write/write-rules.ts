@@ -8,6 +8,7 @@
 //   blocked one (`path-owners.ts`).
 // - An alias leads to an ordinary link that the writer may change (`alias-rules.ts`). While that link is blocked,
 //   nothing may lead the alias's visitors elsewhere.
+// - An external ID belongs to one link of its owner (`id-claims.ts`).
 // - A change that makes a link redirect again is checked like a new link, including all of its destinations.
 // - A disabled link passes visitors on to its repair, such as `wiki` for `wiki.`, but a deleted or expired one does not.
 //   Removing it can therefore divert a path too.
@@ -38,6 +39,7 @@ import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { recordAliases } from '../aliases/alias-records.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
+import { claimExternalId } from '../external-ids/id-claims.ts';
 import { checkDestinations } from '../fields/check-attributes.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { pastedCode } from '../visit/pasted-code.ts';
@@ -182,12 +184,15 @@ export async function checkTransaction(
   const link = { ...created, url, attributes: attributesOf(attributes) };
   const [error] = await creationErrors(context, [{ link, actor: options.actor }], options);
   if (error !== undefined) throw error;
-  await recordAliases(context, [{ code: defined(created.code, 'code in a transaction'), url }], options);
+  const code = defined(created.code, 'code in a transaction');
+  const { creatorId } = created;
+  await claimExternalId(context, { code, creatorId, externalId: link.attributes?.externalId, revision: 0 }, options);
+  await recordAliases(context, [{ code, url }], options);
 }
 
 /**
  * Checks the updates that one request makes to one link, and records it if it becomes an alias. The link is read only if
- * they could change where its visitors go. @throws ServiceError
+ * they could change its external ID, or where its visitors go. @throws ServiceError
  */
 export async function checkUpdates(
   context: CreateContext,
@@ -216,6 +221,7 @@ export async function checkUpdates(
   const endsRemoval = holder.removal === 'expired' && (getsFallback || after.expiresAtMs !== link.expiresAtMs);
   const writer = writerOf(options.actor, link.creatorId);
   await checkChange(context, { before: { ...holder, link }, after, endsRemoval, writer }, options);
+  if (after.externalId !== link.externalId) await claimExternalId(context, after, options);
   if (url !== undefined) await recordAliases(context, [after], options);
 }
 
@@ -252,6 +258,7 @@ export async function checkRestore(
   const after = { ...withBlock(version, false), creatorId: before.link.creatorId, expiresAtMs };
   const endsRemoval = before.removal !== undefined;
   await checkChange(context, { before, after, endsRemoval, writer: writerOf(options.actor) }, options);
+  await claimExternalId(context, { ...after, revision: before.link.revision }, options);
 }
 
 /** Checks an import's change like the update, restore and transfer that it combines. @throws ServiceError */
@@ -298,7 +305,7 @@ function writerOf(actor: Caller | undefined, creatorId = ''): Writer {
 
 function dependsOnLink({ policy }: CreateContext, update: UpdateLink, actor: Caller | undefined): boolean {
   const { code, disabled, expiresAtMs, attributes = {} } = update;
-  if (isAliasUrl(update.url) || ruleProblems(attributes.rules ?? []).length > 0) return true;
+  if (attributes.externalId || isAliasUrl(update.url) || ruleProblems(attributes.rules ?? []).length > 0) return true;
   // A client must not change these on an alias of a blocked link.
   if (actor !== undefined && (update.url ?? disabled ?? attributes.rules ?? attributes.urlTemplate) !== undefined)
     return true;

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Looks up the links that have an external ID.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { attributeProblem } from '@shortlink/common/link-attributes.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
+import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
+import { areAliasesRecorded } from '../aliases/alias-scan.ts';
+import { anonymousCreatorId, checkCreatorId } from '../fields/link-fields.ts';
+import type { OwnerRestriction } from '../fields/link-fields.ts';
+import { useIdRecords } from './id-records.ts';
+import type { IdRecord, KeptLink, OwnedId } from './id-records.ts';
+
+export interface IdQuery {
+  readonly externalId: string;
+  /** By default, the owner of the caller's new links. */
+  readonly creatorId?: string | undefined;
+}
+
+/** Returns the live or expired link with the ID. @throws ServiceError */
+export async function findByExternalId(
+  dependencies: ServiceDependencies,
+  { externalId, creatorId: given }: IdQuery,
+  options: WriteOptions & OwnerRestriction,
+): Promise<KeptLink> {
+  const creatorId = given ?? options.actor?.creatorId ?? anonymousCreatorId;
+  if ((options.ifCreator ?? creatorId) === creatorId) {
+    const found = (await readIdRecord(dependencies, { creatorId, externalId }, options)).current();
+    if (found !== undefined) return found;
+    await requireRecordedIds(dependencies, options);
+  }
+  throw new ServiceError('notFound', `the owner "${creatorId}" has no link with the external ID "${externalId}"`);
+}
+
+/** @throws ServiceError */
+export async function readIdRecord(
+  dependencies: ServiceDependencies,
+  { creatorId, externalId: given }: OwnedId,
+  { deadlineMs }: CallOptions,
+): Promise<IdRecord> {
+  checkCreatorId(creatorId);
+  const externalId = given.trim();
+  const problem = externalId === '' ? 'externalId must not be empty' : attributeProblem('externalId', externalId);
+  if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'externalId' });
+  const [record] = await useIdRecords(dependencies, [{ creatorId, externalId }], { deadlineMs }, (one) => one);
+  return defined(record, 'record of an ID');
+}
+
+/** After a restore, a record can be older than its link until the scan has passed that link. @throws ServiceError */
+export async function requireRecordedIds(dependencies: ServiceDependencies, options: CallOptions): Promise<void> {
+  if (currentMap(dependencies.shards).policy.rebuilt === undefined) return;
+  if (await areAliasesRecorded(dependencies, options)) return;
+  throw new ServiceError('unavailable', 'the restored cluster is still indexing its external IDs; try again later');
+}
