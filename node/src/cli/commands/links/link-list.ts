@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists links (`shortlink link list`). Only the search index can order the links of all creators.
-import type { Link } from '@shortlink/client/api.gen.ts';
+import type { Link, Methods } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { queryClientOf } from '../../client/api-client.ts';
+import { isForbidden, queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, readFlags, teamFlags } from '../../client/client-flags.ts';
 import { requireWhole } from '../../client/whole-results.ts';
@@ -18,7 +18,7 @@ export const linkList = command({
   path: ['link', 'list'],
   summary: 'List the links that you can see, or those of a creator',
   details: [
-    'The newest links come first. With --creator-id, the oldest come first, and the search index is not needed. That list omits expired links, which link search finds.',
+    'The newest links come first. With --creator-id, the oldest come first, the expired links follow the others, and the search index is not needed.',
   ],
   args: [],
   flags: {
@@ -45,9 +45,9 @@ export const linkList = command({
         cursor = page.nextCursor;
         if (!page.complete) incomplete = page;
       } else {
-        const page = await client.listLinks({ creatorId, limit, consistency, cursor });
+        const page = await creatorPage(client, { creatorId, limit, consistency }, cursor);
         links.push(...page.links);
-        cursor = page.cursor ?? undefined;
+        cursor = page.cursor;
       }
       if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
     } while (flags.all && cursor !== undefined);
@@ -60,3 +60,27 @@ export const linkList = command({
     if (incomplete !== undefined) requireWhole(incomplete);
   },
 });
+
+/** Marks the cursors of the second part of a creator's list. */
+const expiredPrefix = 'expired.';
+
+/** Lists the creator's live links, and then the expired ones, which the shards keep with the trash. */
+async function creatorPage(
+  client: Methods,
+  query: Parameters<Methods['listLinks']>[0] & { readonly limit: number },
+  cursor: string | undefined,
+): Promise<{ readonly links: readonly Link[]; readonly cursor: string | undefined }> {
+  const expiredCursor = cursor?.startsWith(expiredPrefix) === true ? cursor.slice(expiredPrefix.length) : undefined;
+  const live = expiredCursor === undefined ? await client.listLinks({ ...query, cursor }) : { links: [], cursor: null };
+  if (typeof live.cursor === 'string') return { links: live.links, cursor: live.cursor };
+  const room = query.limit - live.links.length;
+  const { links, nextCursor } = await client
+    .listTrash({ ...query, reason: 'expired', limit: Math.max(1, room), cursor: expiredCursor || undefined })
+    .catch((error: unknown) => {
+      // A grant for one creator does not cover expired links.
+      if (isForbidden(error)) return { links: [], nextCursor: undefined };
+      throw error;
+    });
+  if (room === 0 && links.length > 0) return { links: live.links, cursor: expiredPrefix };
+  return { links: [...live.links, ...links], cursor: nextCursor && expiredPrefix + nextCursor };
+}

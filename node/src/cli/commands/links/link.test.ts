@@ -118,7 +118,7 @@ test('read commands send the consistency level that --consistency specifies', as
   await runCli(['link', 'get', 'abc', '--consistency', 'stale', '--api', api.url]);
   await runCli(['link', 'list', '--creator-id', 'me', '--consistency', 'lease', '--api', api.url]);
   const chosen = api.seen.map(({ headers }) => headers['x-shortlink-consistency']);
-  expect(chosen).toEqual([undefined, 'stale', 'lease']);
+  expect(chosen).toEqual([undefined, 'stale', 'lease', 'lease']);
 });
 
 test('stale reads report their age on stderr, even for a missing link', async () => {
@@ -218,11 +218,13 @@ test('link list --all follows the cursors', async () => {
   const api = await apiWith(
     { status: 200, body: { links: [link], cursor: 'c1' } },
     { status: 200, body: { links: [{ ...link, code: 'def' }], cursor: null } },
+    { status: 403, body: { title: 'The grant does not cover expired links' } },
   );
   const result = await runCli(['link', 'list', '--creator-id', 'me', '--all', '--limit', '1', '--api', api.url]);
   expect(result.out.split('\n').map((line) => line.split(' ')[0])).toEqual(['CODE', 'abc', 'def']);
   expect(api.seen.map((one) => one.url)).toEqual([
     '/api/v1/links?creatorId=me&limit=1',
     '/api/v1/links?creatorId=me&limit=1&cursor=c1',
+    '/api/v1/links:trash?creatorId=me&limit=1&reason=expired',
   ]);
 });
