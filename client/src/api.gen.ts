@@ -44,6 +44,8 @@ export interface Methods {
   readonly updateLink: (input: {
     /** The short code. Slashes may be written as / or %2F. */
     readonly code: string;
+    /** Fails with 412 unless a search with this unusedSince would find the link. An update also needs If-Match. */
+    readonly ifUnusedSince?: string | undefined;
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly ack?: HeaderOptions['ack'];
@@ -53,6 +55,8 @@ export interface Methods {
   readonly deleteLink: (input: {
     /** The short code. Slashes may be written as / or %2F. */
     readonly code: string;
+    /** Fails with 412 unless a search with this unusedSince would find the link. An update also needs If-Match. */
+    readonly ifUnusedSince?: string | undefined;
     readonly ifRevision?: HeaderOptions['ifRevision'];
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly ack?: HeaderOptions['ack'];
@@ -253,9 +257,9 @@ export interface Methods {
     readonly url?: string | undefined;
     /** Only disabled links, or only enabled ones. */
     readonly disabled?: boolean | undefined;
-    /** Only links that have had no visitor since this UTC date or RFC 3339 timestamp. total is then returned only if there is a single page. */
+    /** Only links that were neither requested nor changed since this UTC date or RFC 3339 timestamp. total is then omitted if more than 5000 links would have to be examined. */
     readonly unusedSince?: string | undefined;
-    /** With unusedSince, false also returns the links whose unusedWarning is new or scheduled. */
+    /** With unusedSince, false also returns the links that have an unusedWarning. */
     readonly omitNew?: boolean | undefined;
     /** newest and oldest follow createdAt. clicks lists the most clicked links first, lastClick the most recently clicked, and relevance those whose code is q. */
     readonly sort?: "newest" | "clicks" | "relevance" | "oldest" | "lastClick" | undefined;
@@ -423,6 +427,8 @@ export interface Methods {
   readonly listAttention: (input?: {
     /** all: every entry that the caller may read. mine: the problems and misprints of the links of the caller and their teams, without links that ended as intended or had few visits. fixable: the same for all links that the caller may change. unknownCodes: the codes that browsers requested and that resemble no link, for callers who may change all links. */
     readonly view?: "all" | "mine" | "fixable" | "unknownCodes" | undefined;
+    /** Only the entries of this owner, such as team:NAME. */
+    readonly creatorId?: string | undefined;
     /** With view=unknownCodes, only this domain, which may be "default". */
     readonly domain?: string | undefined;
     /** Maximum number of entries. */
@@ -1238,6 +1244,8 @@ export interface AttentionEntry {
   readonly link?: FoundLink;
   /** The link that an unknown code probably stands for. */
   readonly suggestion?: FoundLink;
+  /** The other links that it resembles, the closest first. */
+  readonly alternatives?: ReadonlyArray<FoundLink>;
   readonly deadUrls?: ReadonlyArray<string>;
 }
 
@@ -2414,8 +2422,8 @@ export interface FoundLink {
   readonly clicks?: number;
   /** The start of the quarter hour of the last click. Absent if no click with a date is kept. */
   readonly lastClickAt?: string;
-  /** scheduled: a link that unusedSince found has not started yet. new: it or one of its aliases was created or started since that time. requested: programs such as feed readers, mail proxies or crawlers have requested it since that time. */
-  readonly unusedWarning?: "scheduled" | "new" | "requested";
+  /** scheduled: a link that unusedSince found has not started yet. new: it or one of its aliases was created or started since that time. changed: it or one of its aliases was edited or restored since that time. requested: a program has requested it since that time, or someone has opened its password or confirmation page. */
+  readonly unusedWarning?: "scheduled" | "new" | "changed" | "requested";
   readonly status: LinkStatus;
   /** When the link expired or was deleted. */
   readonly removedAt?: string;

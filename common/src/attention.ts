@@ -14,8 +14,8 @@ export type AttentionFix = (typeof attentionFixes)[number];
 export const attentionViews = ['all', 'mine', 'fixable', 'unknownCodes'] as const;
 export type AttentionView = (typeof attentionViews)[number];
 
-/** Why a link without visitors may still be needed. */
-export type UnusedWarning = 'scheduled' | 'new' | 'requested';
+/** Why a link without visitors is in use. */
+export type UnusedWarning = 'scheduled' | 'new' | 'changed' | 'requested';
 
 /** The list covers this many UTC days, including today. Dismissals and the results of link checks last as long. */
 export const attentionDays = 30;
@@ -23,3 +23,6 @@ export const attentionDays = 30;
 export const attentionMaxEntries = 200;
 
 export const checksPerReport = 250;
+
+/** A search for unused links examines at most this many links for a page, and as many for its total. */
+export const unusedCandidatesMax = 5000;

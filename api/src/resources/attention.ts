@@ -15,7 +15,7 @@ import { operation } from '../operation.ts';
 import { read, write } from '../permissions.ts';
 import { policy } from '../policy.ts';
 import { boundedArray, describedEnum, natural, positive } from '../schemas.ts';
-import { linkCode } from './links.ts';
+import { creatorId, linkCode } from './links.ts';
 import { foundLink, lastClickAt } from './search.ts';
 
 const kind = z.enum(attentionKinds).meta({ id: 'AttentionKind' });
@@ -37,6 +37,7 @@ const entry = z
     fix: z.enum(attentionFixes),
     link: foundLink.optional().describe('Absent for an unknown code. Its status is why it turns visitors away.'),
     suggestion: foundLink.optional().describe('The link that an unknown code probably stands for.'),
+    alternatives: z.array(foundLink).optional().describe('The other links that it resembles, the closest first.'),
     deadUrls: z.array(z.string()).optional(),
   })
   .meta({ id: 'AttentionEntry' });
@@ -85,6 +86,7 @@ export const attentionOperations = {
       'Lists unknown codes, links that turn visitors away, dead destinations, and visited links that expire within a week. By default, members see only their own links, and no unknown codes.',
     parameters: {
       view: view.optional(),
+      creatorId: creatorId.optional().describe('Only the entries of this owner, such as team:NAME.'),
       domain: z
         .string()
         .max(256)

@@ -4,6 +4,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
 import { qrCorrections, qrFormats, qrPixels } from '@shortlink/common/qr-options.ts';
 import { z } from 'zod';
+import { dayOrTime } from '../day-or-time.ts';
 import { attributeChangeFields, attributeFields } from '../link-attributes.ts';
 import { optionChangeFields, optionFields } from '../link-options.ts';
 import { operation } from '../operation.ts';
@@ -113,6 +114,14 @@ const byCode = {
   errors: ['notFound', 'gone'],
   access: 'api',
 } as const;
+const conditionalParameters = {
+  ...byCode.parameters,
+  ifUnusedSince: dayOrTime
+    .optional()
+    .describe(
+      'Fails with 412 unless a search with this unusedSince would find the link. An update also needs If-Match.',
+    ),
+};
 const etag = { ETag: 'The revision of the link.' };
 
 export const linkOperations = {
@@ -232,6 +241,7 @@ export const linkOperations = {
   }),
   updateLink: operation({
     ...byCode,
+    parameters: conditionalParameters,
     method: 'PATCH',
     summary: 'Update a link',
     description: 'Omitted fields keep their values. Null removes an optional field, and a list is replaced as a whole.',
@@ -242,6 +252,7 @@ export const linkOperations = {
   }),
   deleteLink: operation({
     ...byCode,
+    parameters: conditionalParameters,
     method: 'DELETE',
     summary: 'Delete a link',
     description: 'The link can be restored from the trash. Its code is not reused unless the cluster policy allows it.',

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { unusedCandidatesMax } from '@shortlink/common/attention.ts';
 import type { UnusedWarning } from '@shortlink/common/attention.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { maxLabels } from '@shortlink/common/link-attributes.ts';
@@ -57,7 +58,8 @@ export const foundLink = link
     unusedWarning: describedEnum<UnusedWarning>({
       scheduled: 'a link that unusedSince found has not started yet',
       new: 'it or one of its aliases was created or started since that time',
-      requested: 'programs such as feed readers, mail proxies or crawlers have requested it since that time',
+      changed: 'it or one of its aliases was edited or restored since that time',
+      requested: 'a program has requested it since that time, or someone has opened its password or confirmation page',
     }).optional(),
     status: linkStatus,
     removedAt: timestamp.optional().describe('When the link expired or was deleted.'),
@@ -87,12 +89,12 @@ export const searchOperations = {
       unusedSince: dayOrTime
         .optional()
         .describe(
-          'Only links that have had no visitor since this UTC date or RFC 3339 timestamp. total is then returned only if there is a single page.',
+          `Only links that were neither requested nor changed since this UTC date or RFC 3339 timestamp. total is then omitted if more than ${unusedCandidatesMax} links would have to be examined.`,
         ),
       omitNew: z
         .boolean()
         .optional()
-        .describe('With unusedSince, false also returns the links whose unusedWarning is new or scheduled.'),
+        .describe('With unusedSince, false also returns the links that have an unusedWarning.'),
       sort: z
         .enum(['newest', 'clicks', 'relevance', 'oldest', 'lastClick'])
         .default('newest')

@@ -145,7 +145,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     setHeader('access-control-allow-origin', '*');
   };
   return {
-    ...linkHandlers(services.links, shortUrls, localUrls),
+    ...linkHandlers(services, shortUrls, localUrls),
     ...linkHistoryHandlers(services.links, shortUrls),
     ...linkControlHandlers(services, shortUrls),
     ...teamHandlers(services),

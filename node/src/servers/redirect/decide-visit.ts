@@ -88,7 +88,7 @@ export type Outcome =
   | { readonly kind: 'alias'; readonly url: string }
   /** The page that replaces a redirect for an app's fetcher. `visited` counts it as a preview, except for an alias. */
   | { readonly kind: 'card'; readonly page: Page; readonly code: string; readonly visited: VisitedLink | undefined }
-  | (FormOutcome & { readonly card?: LinkCard | undefined })
+  | (FormOutcome & { readonly code: string; readonly card?: LinkCard | undefined })
   | {
       readonly kind: 'gone';
       readonly code: string;
@@ -288,7 +288,7 @@ function withoutRedirect(
     case 'unavailable':
       return unavailable;
     default:
-      return { ...result, card: fields };
+      return { ...result, code, card: fields };
   }
 }
 

@@ -32,7 +32,7 @@ export type RedirectResult =
 /** Called for each redirect that is sent. */
 export type OnVisit = (code: string, link: VisitedLink, socket: Socket, head: RequestHead) => void;
 
-/** Called for each visitor who is turned away by a link, or requests an unknown code. */
+/** Called for each visitor who is turned away by a link, is shown its form, or requests an unknown code. */
 export type OnMiss = (code: string, reason: MissReason, socket: Socket, head: RequestHead) => void;
 
 export interface ResponderContext extends VisitSettings {
@@ -184,6 +184,7 @@ function render(visit: PendingVisit, outcome: Outcome): string {
     case 'wrongPassword':
     case 'confirm':
       count('form');
+      visit.client.context.onMiss?.(outcome.code, 'form', visit.client.socket, slot.head);
       return responses.form(outcome.kind, pages.addForm(outcome.kind, outcome.card, slot), outcome.formId);
     case 'tooManyAttempts': {
       count('rateLimited');

@@ -5,6 +5,7 @@ import { attentionDays } from '@shortlink/common/attention.ts';
 import type { AttentionKind } from '@shortlink/common/attention.ts';
 import { defaultDomain } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { dayMs, firstKeptDay } from '../click-storage/click-series.ts';
@@ -15,6 +16,7 @@ import { periodOf } from '../clicks/read/click-period.ts';
 import type { PeriodQuery } from '../clicks/read/click-period.ts';
 import { knownCode } from '../links/fields/link-codes.ts';
 import { domainNameOf } from '../links/fields/link-domains.ts';
+import { checkCreatorId } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
 import { checkWriter } from '../links/write/write-rules.ts';
 import { changeRecords, getRecords } from '../records/record-batches.ts';
@@ -24,20 +26,20 @@ import type { SearchOptions } from '../search/search.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { linkSeries } from '../shared/link-series.ts';
 import { foreignLink, notFound } from '../shared/result-errors.ts';
-import type { AttentionContext, Entries } from './context.ts';
+import type { AttentionContext, Entries, TaskContext } from './context.ts';
 import { setDismissed } from './dismissals.ts';
 import type { DismissalChoice } from './dismissals.ts';
 import { linkEntries } from './link-entries.ts';
 import { SimilarCodeCache } from './similar-code-cache.ts';
 import { deadUrlIds, entryId, listedDays, utcDayOf } from './storage/attention-records.ts';
 import { fixableTasks, isOwnTask, unownedCodes } from './tasks.ts';
-import type { Responsibility, TaskContext } from './tasks.ts';
-import { readTurnedAway } from './turned-away.ts';
+import type { Responsibility } from './tasks.ts';
+import { isTurnedAway, readMisses } from './turned-away.ts';
 import type { TurnedAway } from './turned-away.ts';
-import { requestedCodes, stillUnknown, suggestionFor, withSuggestions } from './unknown-entries.ts';
+import { requestedCodes, stillUnknown, suggestionFor, withAlternatives, withSuggestions } from './unknown-entries.ts';
 import { recordUnreachable } from './unreachable.ts';
 import type { UnreachableLink } from './unreachable.ts';
-import { unusedLinks } from './unused-links.ts';
+import { checkUnused, unusedLinks } from './unused-links.ts';
 import type { UnusedPage, UnusedQuery } from './unused-links.ts';
 
 type ChangeOptions = WriteOptions & OwnerRestriction;
@@ -45,6 +47,12 @@ type ChangeOptions = WriteOptions & OwnerRestriction;
 interface Dismissal extends DismissalChoice {
   readonly kind: AttentionKind;
   readonly code: string;
+}
+
+interface EntryQuery {
+  readonly limit: number;
+  /** Undefined for all owners. */
+  readonly creatorId?: string | undefined;
 }
 
 interface EntryPage extends Entries {
@@ -70,31 +78,32 @@ export class AttentionService {
   }
 
   /** Returns the entries that affect the most visitors, among all that the caller may read. */
-  async list(limit: number, options: SearchOptions): Promise<EntryPage> {
+  async list({ limit, creatorId }: EntryQuery, options: SearchOptions): Promise<EntryPage> {
     const context = this.#context;
-    const { ifCreator } = options;
+    const owners = narrowed(options.ifCreator === undefined ? undefined : [options.ifCreator], creatorId);
     const days = this.#listedDays();
     const [links, requested] = await Promise.all([
-      linkEntries(context, { owners: ifCreator === undefined ? undefined : [ifCreator], days, visitsMin: 1 }, options),
-      ifCreator === undefined ? requestedCodes(context, { days }, options) : [],
+      linkEntries(context, { owners, days, visitsMin: 1 }, options),
+      owners === undefined ? requestedCodes(context, { days }, options) : [],
     ]);
     const unknown = await stillUnknown(context, requested, limit + 1, options);
     const page = pageOf({ ...links, entries: [...links.entries, ...unknown] }, limit);
     const { entries, complete } = await withSuggestions(context, page.entries, options);
-    return { ...page, entries, complete: complete && page.complete };
+    return withAlternatives(context, { ...page, entries, complete: complete && page.complete }, options);
   }
 
   /** `otherOwners` counts the further tasks that the caller could fix. It is set if they may change all links. */
   async tasks(
-    { limit, onlyOwn }: { readonly limit: number; readonly onlyOwn: boolean },
+    { limit, creatorId, onlyOwn }: EntryQuery & { readonly onlyOwn: boolean },
     responsibility: Responsibility,
-    { deadlineMs }: CallOptions,
+    options: SearchOptions,
   ): Promise<EntryPage & { readonly otherOwners: number | undefined }> {
     const days = this.#listedDays();
-    const all = await fixableTasks(this.#context, days, responsibility, { deadlineMs });
+    const owners = narrowed(responsibility.changesAll ? undefined : responsibility.owners, creatorId);
+    const all = await fixableTasks(this.#context, days, owners, { deadlineMs: options.deadlineMs });
     const entries = all.entries.filter((entry) => !onlyOwn || isOwnTask(responsibility, entry));
     const otherOwners = responsibility.changesAll ? all.entries.length - entries.length : undefined;
-    return { ...pageOf({ ...all, entries }, limit), otherOwners };
+    return withAlternatives(this.#context, { ...pageOf({ ...all, entries }, limit), otherOwners }, options);
   }
 
   /** Returns the unknown codes that resemble no link. The caller must be allowed to change all links. */
@@ -157,9 +166,9 @@ export class AttentionService {
     const link = await this.#link(code, options);
     const [[lastClickMs], counts] = await Promise.all([
       this.lastClicks([link], options),
-      readTurnedAway(shards, [link], days, options),
+      readMisses(shards, [link], days, options),
     ]);
-    return { lastClickMs, turnedAway: counts.get(link.code) ?? [] };
+    return { lastClickMs, turnedAway: counts.get(link.code)?.filter(isTurnedAway) ?? [] };
   }
 
   /** Returns the time of each link's last click, if it is kept. The caller must be allowed to see these links. */
@@ -173,9 +182,29 @@ export class AttentionService {
   }
 
   async unusedLinks(query: UnusedQuery, sinceMs: number, options: SearchOptions): Promise<UnusedPage> {
-    if (sinceMs > this.#context.clock.nowMs())
-      throw new ServiceError('invalid', 'unusedSince must not be in the future', { field: 'unusedSince' });
+    this.#checkPast(sinceMs, 'unusedSince');
     return unusedLinks(this.#context, query, sinceMs, options);
+  }
+
+  /**
+   * Checks the condition of a write. If the link is deleted or has a newer revision, the write decides: it fails, unless
+   * it is a retry whose result the shard has stored.
+   */
+  async checkUnused(
+    code: string,
+    sinceMs: number,
+    options: SearchOptions & { readonly ifRevision?: Revision | undefined },
+  ): Promise<void> {
+    this.#checkPast(sinceMs, 'ifUnusedSince');
+    const [link] = (await this.#context.search.byCodes([knownCode(code)], options)).values();
+    if (link === undefined || link.status === 'deleted') return;
+    if (link.revision > (options.ifRevision ?? Infinity)) return;
+    await checkUnused(this.#context, link, sinceMs, options);
+  }
+
+  #checkPast(timeMs: number, field: string): void {
+    if (timeMs > this.#context.clock.nowMs())
+      throw new ServiceError('invalid', `${field} must not be in the future`, { field });
   }
 
   /** The code must have been requested. Otherwise, an owner could hide any number of future misprints from everyone. */
@@ -207,6 +236,13 @@ export class AttentionService {
     if (link === undefined) throw notFound();
     return link;
   }
+}
+
+/** Limits the owners that a caller may list to the one that was requested. Undefined stands for all owners. */
+function narrowed(owners: readonly string[] | undefined, creatorId: string | undefined): readonly string[] | undefined {
+  if (creatorId === undefined) return owners;
+  checkCreatorId(creatorId);
+  return owners?.filter((one) => one === creatorId) ?? [creatorId];
 }
 
 function pageOf({ entries, complete }: Entries, limit: number): EntryPage {

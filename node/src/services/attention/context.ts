@@ -6,12 +6,17 @@ import type { ClickReader } from '../clicks/query/click-reader.ts';
 import type { LinkState } from '../search/read-links.ts';
 import type { SearchService } from '../search/search.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
+import type { SimilarCodes } from './similar-code-cache.ts';
 
 export interface AttentionContext extends ServiceDependencies {
   readonly search: SearchService;
   readonly reader: ClickReader;
   readonly recentProblems?: RecentProblems | undefined;
   readonly settings: ClickSettings & { readonly unknownCodes: boolean };
+}
+
+export interface TaskContext extends AttentionContext {
+  readonly similar: SimilarCodes;
 }
 
 export interface Entry {
@@ -22,6 +27,7 @@ export interface Entry {
   /** Undefined for an unknown code. */
   readonly link?: LinkState | undefined;
   readonly suggestion?: LinkState | undefined;
+  readonly alternatives?: readonly LinkState[] | undefined;
   readonly deadUrls?: readonly string[] | undefined;
 }
 

@@ -20,7 +20,7 @@ import type { AttentionContext, Entries, Entry } from './context.ts';
 import { withoutDismissed } from './dismissals.ts';
 import { codeOfEntryId, deadUrlIds, entryId } from './storage/attention-records.ts';
 import type { TurnedAway } from './turned-away.ts';
-import { readTurnedAway } from './turned-away.ts';
+import { isTurnedAway, readMisses } from './turned-away.ts';
 
 const flagsMax = 10_000;
 const flagsPerRead = 1000;
@@ -74,9 +74,9 @@ async function flaggedEntries(
       ({ block, creatorId }) => block === undefined && (owners?.includes(creatorId) ?? true),
     );
     const closed = links.filter((link) => flags.has(entryId(link.code, 'turnedAway')) && turnsAway(link));
-    const counts = await readTurnedAway(context.shards, closed, days, options);
+    const counts = await readMisses(context.shards, closed, days, options);
     entries.push(
-      ...closed.map((link) => turnedAwayEntry(link, counts.get(link.code))),
+      ...closed.map((link) => turnedAwayEntry(link, counts.get(link.code)?.filter(isTurnedAway))),
       ...links.flatMap((link) => deadEntry(link, flags.get(entryId(link.code, 'deadDestination'))) ?? []),
     );
     after = records[flagsPerRead - 1]?.id;

@@ -9,14 +9,9 @@ import { dayMs } from '../click-storage/click-series.ts';
 import type { Days } from '../click-storage/click-series.ts';
 import { anonymousCreatorId } from '../links/fields/link-fields.ts';
 import type { LinkState } from '../search/read-links.ts';
-import type { AttentionContext, Entries, Entry } from './context.ts';
+import type { Entries, Entry, TaskContext } from './context.ts';
 import { expiryNoticeMs, linkEntries } from './link-entries.ts';
-import type { SimilarCodes } from './similar-code-cache.ts';
 import { requestedCodes, stillUnknown, withSuggestions } from './unknown-entries.ts';
-
-export interface TaskContext extends AttentionContext {
-  readonly similar: SimilarCodes;
-}
 
 /** Whose links a caller looks after. */
 export interface Responsibility {
@@ -34,20 +29,19 @@ const shortLifeMaxMs = expiryNoticeMs + dayMs;
 /** Bounds the work of the search index for one request. */
 const suggestedCodesMax = 2000;
 
-/** Returns the tasks that the caller can fix. @throws ServiceError */
+/** Returns the tasks of these owners, or of all. @throws ServiceError */
 export async function fixableTasks(
   context: TaskContext,
   days: Days,
-  { owners, changesAll }: Responsibility,
+  owners: readonly string[] | undefined,
   options: CallOptions,
 ): Promise<Entries> {
-  const scope = { owners: changesAll ? undefined : owners, days, visitsMin };
-  if (scope.owners?.length === 0) return { entries: [], complete: true };
+  if (owners?.length === 0) return { entries: [], complete: true };
   const [links, unknown] = await Promise.all([
-    linkEntries(context, scope, options),
+    linkEntries(context, { owners, days, visitsMin }, options),
     browsersCodes(context, days, undefined, options),
   ]);
-  const misprints = unknown.entries.filter((entry) => entry.suggestion !== undefined && isOwnedBy(scope.owners, entry));
+  const misprints = unknown.entries.filter((entry) => entry.suggestion !== undefined && isOwnedBy(owners, entry));
   return {
     entries: [...links.entries.filter(isTask), ...(await stillUnknown(context, misprints, Infinity, options))],
     complete: links.complete && unknown.complete,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads how many visitors links have turned away.
+// Reads how many visitors links have turned away, and how often they have shown their forms.
 import { defined } from '@shortlink/common/assert.ts';
-import { turnAwayReasons } from '@shortlink/common/attention.ts';
 import type { TurnAwayReason } from '@shortlink/common/attention.ts';
 import type { RecordEntry } from '../../core/statemachine/reads/reads.ts';
 import { bucketKey, bucketStartOf, decodeBucket } from '../../core/statemachine/rows/series-row.ts';
@@ -14,12 +13,22 @@ import { linearizable } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../shared/find-shard.ts';
 import { turnedAwaySeries } from '../shared/link-series.ts';
 import type { SeriesLink } from '../shared/link-series.ts';
+import { formMiss, linkMisses } from './record/misses.ts';
+import type { LinkMiss } from './record/misses.ts';
 
-export interface TurnedAway {
+interface MissCount {
   /** The start of a UTC day. */
   readonly startMs: number;
-  readonly reason: TurnAwayReason;
+  readonly reason: LinkMiss;
   readonly visitors: number;
+}
+
+export interface TurnedAway extends MissCount {
+  readonly reason: TurnAwayReason;
+}
+
+export function isTurnedAway(count: MissCount): count is TurnedAway {
+  return count.reason !== formMiss;
 }
 
 /** A forwarded read must fit into one peer frame. */
@@ -27,13 +36,13 @@ const bucketsPerRead = 7500;
 const linksPerReadMax = 250;
 
 /** Returns the counts of each code in time order, and omits links without any. @throws ServiceError */
-export async function readTurnedAway(
+export async function readMisses(
   shards: Shards,
   links: readonly SeriesLink[],
   days: Days,
   options: CallOptions,
-): Promise<ReadonlyMap<string, readonly TurnedAway[]>> {
-  const counts = new Map<string, TurnedAway[]>();
+): Promise<ReadonlyMap<string, readonly MissCount[]>> {
+  const counts = new Map<string, MissCount[]>();
   if (days.end <= days.first) return counts;
   const linksPerRead = Math.min(linksPerReadMax, Math.ceil(bucketsPerRead / (days.end - days.first)));
   const readBatch = async (stored: StoredClicks, batch: readonly SeriesLink[]): Promise<void> => {
@@ -59,9 +68,9 @@ function rangeOf(link: SeriesLink, { first, end }: Days): KeyRange {
   return { kind: 'seriesBucket', gte: keyOf(first), lt: keyOf(end) };
 }
 
-function countsOf({ id, value }: RecordEntry): TurnedAway[] {
+function countsOf({ id, value }: RecordEntry): MissCount[] {
   const sums = decodeBucket(value);
-  return turnAwayReasons
+  return linkMisses
     .map((reason) => ({ startMs: bucketStartOf(id, 'day'), reason, visitors: sums.get(reason) ?? 0 }))
     .filter(({ visitors }) => visitors > 0);
 }

@@ -14,16 +14,18 @@ import { newRedirectService } from '../links/visit/redirect.ts';
 import { allRecords } from '../records/all-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { LinkState } from '../search/read-links.ts';
+import type { SearchOptions } from '../search/search.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { asServiceError } from '../shared/result-errors.ts';
-import type { AttentionContext, Entries, Entry } from './context.ts';
+import type { AttentionContext, Entries, Entry, TaskContext } from './context.ts';
 import { withoutDismissed } from './dismissals.ts';
 import { finalCodeOf } from './final-code.ts';
 import type { SimilarCodes } from './similar-code-cache.ts';
 import { partsOfUnknownCodesId, unknownCodeRecords } from './storage/attention-records.ts';
 
 const codesPerBatch = 100;
-const candidatesPerCode = 5;
+/** Few candidates are read to find a suggestion, and the others only for the entries of a response. */
+const candidatesPerCode = { suggestion: 5, all: 40 };
 
 interface CodeScope {
   readonly days: Days;
@@ -89,29 +91,58 @@ async function leadsNowhere({ shards, clock }: AttentionContext, code: string, o
 export async function withSuggestions(
   { search }: AttentionContext,
   entries: readonly Entry[],
-  { deadlineMs }: CallOptions,
+  options: CallOptions,
   index: SimilarCodes = search,
 ): Promise<Entries> {
+  const codes = entries.filter(({ kind }) => kind === 'unknownCode').map(({ code }) => code);
+  const similar = await similarLinks({ search, similar: index }, codes, candidatesPerCode.suggestion, options);
+  const suggest = (entry: Entry): Entry => {
+    const suggestion = similar?.get(entry.code)?.[0];
+    return suggestion === undefined ? entry : { ...entry, suggestion, fix: 'addAlias' };
+  };
+  return { entries: entries.map(suggest), complete: similar !== undefined };
+}
+
+/** Adds the other similar links to each misprint. A member gets only those of the suggestion's owner. @throws ServiceError */
+export async function withAlternatives<Page extends Entries>(
+  context: TaskContext,
+  page: Page,
+  options: SearchOptions,
+): Promise<Page> {
+  const codes = page.entries.filter(({ suggestion }) => suggestion !== undefined).map(({ code }) => code);
+  const similar = await similarLinks(context, codes, candidatesPerCode.all, options);
+  const complete = (entry: Entry): Entry => {
+    const { code, creatorId } = entry.suggestion ?? {};
+    const isVisible = (link: LinkState): boolean => options.ifCreator === undefined || link.creatorId === creatorId;
+    const alternatives = similar?.get(entry.code)?.filter((link) => link.code !== code && isVisible(link)) ?? [];
+    return alternatives.length === 0 ? entry : { ...entry, alternatives };
+  };
+  return { ...page, entries: page.entries.map(complete) };
+}
+
+/** Returns the links that each code may stand for, the closest first, or undefined if the search index fails. */
+async function similarLinks(
+  { search, similar: index }: Pick<TaskContext, 'search' | 'similar'>,
+  codes: readonly string[],
+  limit: number,
+  { deadlineMs }: CallOptions,
+): Promise<ReadonlyMap<string, readonly LinkState[]> | undefined> {
+  if (codes.length === 0) return new Map();
   // A code has the same suggestion for every caller.
   const options = { deadlineMs };
-  const codes = entries.filter(({ kind }) => kind === 'unknownCode').map(({ code }) => code);
-  if (codes.length === 0) return { entries, complete: true };
-  const similar = await index.similarCodes(codes, candidatesPerCode, options).catch(asServiceError);
-  if (similar instanceof ServiceError) return { entries, complete: false };
+  const found = await index.similarCodes(codes, candidatesPerCode.all, options).catch(asServiceError);
+  if (found instanceof ServiceError) return undefined;
+  const similar = found.map((some) => some.slice(0, limit));
   const links = await search.byCodes([...new Set(similar.flat())], options);
   // An alias cannot lead to another alias, so the target of a similar alias is suggested.
   const targets = await search.byCodes([...new Set(Array.from(links.values(), finalCodeOf))], options);
-  const similarByCode = new Map(codes.map((code, i) => [code, similar[i]]));
-  const suggest = (entry: Entry): Entry => {
-    const suggestion = similarByCode
-      .get(entry.code)
-      ?.flatMap((code) => links.get(code) ?? [])
+  const linksOf = (candidates: readonly string[] = []): readonly LinkState[] =>
+    candidates
+      .flatMap((code) => links.get(code) ?? [])
       .filter(isSuitable)
       .flatMap((link) => targets.get(finalCodeOf(link)) ?? [])
-      .find(isSuitable);
-    return suggestion === undefined ? entry : { ...entry, suggestion, fix: 'addAlias' };
-  };
-  return { entries: entries.map(suggest), complete: true };
+      .filter(isSuitable);
+  return new Map(codes.map((code, i) => [code, [...new Set(linksOf(similar[i]))]]));
 }
 
 /** @throws ServiceError */

@@ -40,6 +40,8 @@ export interface SearchQuery extends SearchFilter {
   readonly includeTotal?: boolean | undefined;
   /** Matches that the caller already has. They count towards `limit`, but are neither read nor returned. */
   readonly knownCodes?: ReadonlySet<string> | undefined;
+  /** If true, each link has a `cursor`, so that the caller can end a page after any of them. */
+  readonly withCursors?: boolean | undefined;
   readonly limit: number;
   readonly cursor?: string | undefined;
 }
@@ -49,7 +51,7 @@ export interface SearchOptions extends CallOptions {
   readonly ifCreator?: string | undefined;
 }
 
-export type FoundLink = LinkState & Pick<SearchHit, 'clicks'>;
+export type FoundLink = LinkState & Pick<SearchHit, 'clicks'> & { readonly cursor?: string | undefined };
 
 export interface SearchPage {
   readonly links: readonly FoundLink[];
@@ -112,10 +114,8 @@ export function newSearchService(
   };
   const storedFilter = filterConverter(dependencies, queryIndex, bases);
   return {
-    links: async (
-      { limit, cursor, byClicks, byLastClick, byRelevance, oldestFirst, includeTotal, knownCodes, ...fields },
-      options,
-    ) => {
+    links: async ({ limit, cursor, includeTotal, knownCodes, withCursors, ...query }, options) => {
+      const { byClicks, byLastClick, byRelevance, oldestFirst, ...fields } = query;
       const filter = await storedFilter(fields, options);
       const after = cursor === undefined ? undefined : hitOfCursor(cursor, { byClicks, byLastClick });
       const countUpTo = includeTotal === true ? limits.searchMaxTotal : undefined;
@@ -126,11 +126,11 @@ export function newSearchService(
       const { links, last } = await readHits(
         dependencies,
         hits.slice(0, limit),
-        { statuses: fields.statuses, knownCodes },
+        { statuses: fields.statuses, knownCodes, withCursors },
         options,
       );
       const hasMore = last !== undefined && last !== hits.at(-1);
-      const nextCursor = hasMore ? toBase64Url(encodeIndexMessage(last)) : undefined;
+      const nextCursor = hasMore ? cursorOfHit(last) : undefined;
       return { links, nextCursor, total, complete, truncated, truncatedAtMs };
     },
     summarize: async ({ anyTags, absentUtm, excludeBlocked, byClicks, ...fields }, options) => {
@@ -217,7 +217,7 @@ function filterConverter(
 async function readHits(
   source: LinkSource,
   hits: readonly SearchHit[],
-  { statuses = liveStatuses, knownCodes }: Pick<SearchQuery, 'statuses' | 'knownCodes'>,
+  { statuses = liveStatuses, knownCodes, withCursors }: Pick<SearchQuery, 'statuses' | 'knownCodes' | 'withCursors'>,
   options: SearchOptions,
 ): Promise<{ readonly links: readonly FoundLink[]; readonly last: SearchHit | undefined }> {
   const links: FoundLink[] = [];
@@ -232,7 +232,8 @@ async function readHits(
       const link = current.get(hit.code);
       if (link?.createRevision !== hit.createRevision || (ifCreator ?? link.creatorId) !== link.creatorId) continue;
       if (!statuses.includes(link.status)) continue;
-      links.push(hit.clicks === undefined ? link : { ...link, clicks: hit.clicks });
+      const found = hit.clicks === undefined ? link : { ...link, clicks: hit.clicks };
+      links.push(withCursors === true ? { ...found, cursor: cursorOfHit(hit) } : found);
       bytes += responseBytes(link);
       if (bytes >= pageMaxBytes) return { links, last: hit };
     }
@@ -241,6 +242,10 @@ async function readHits(
 }
 
 /** A cursor is the last hit of a page, so it reveals nothing about other links and is valid on every node. */
+function cursorOfHit(hit: SearchHit): string {
+  return toBase64Url(encodeIndexMessage(hit));
+}
+
 function hitOfCursor(cursor: string, { byClicks = false, byLastClick = false }: Partial<SearchQuery>): SearchHit {
   const bytes = fromBase64Url(cursor);
   const hit = bytes && decodeIndexMessage(bytes, isHit);

@@ -62,24 +62,51 @@ test('a member can run the fixes of their own view, also for a team, and dismiss
   expect((await run('attention dismiss unknownCode test --permanent')).out).toContain('hidden permanently');
   const fixes = (await run('attention list --view mine')).out.match(/(?<=shortlink ).*/g) ?? [];
   expect(fixes).toHaveLength(3);
+  expect((await run('attention list --creator-id ann')).out).toBe('no entries');
   for (const fix of fixes) expect(await run(fix), fix).toMatchObject({ exitCode: 0 });
   expect((await run('attention list --view mine')).out).toBe('no entries');
   expect((await run('attention list --view unknownCodes --domain default', adminToken)).out).toMatch(/\n3 .*admin$/);
   expect(await run('attention list --domain default')).toMatchObject({ exitCode: 2 });
 });
 
-test('--unused-since omits new links, and warns about those that programs request', async () => {
+test('new links, and those that programs request, are neither listed nor deleted as unused', async () => {
   const { node, api } = await startAttention();
   const run = async (line: string) =>
     runCli(line.split(' '), { SHORTLINK_API: node.origin, SHORTLINK_TOKEN: adminToken });
-  await api.createLink({ body: { code: 'feed', url } });
+  for (const code of ['idle', 'feed']) await api.createLink({ body: { code, url } });
   node.shards.nowMs += 40 * 86_400_000;
   await api.importClicks({ body: { code: 'feed', visits: [{ at: '2030-04-20', userAgent: 'Feedly/1.0' }] } });
   await api.createLink({ body: { code: 'poster', url } });
   const all = await run('link search --unused-since 2030-04-01 --omit-new=false');
-  expect(all.out).toMatch(/poster .* new\nfeed .* requested$/);
-  const omitted = await run('link search --unused-since 2030-04-01');
-  expect(omitted.err).toMatch(/requested by programs.*: feed$/);
-  expect([omitted.out.includes('poster'), omitted.err.includes('poster')]).toEqual([false, false]);
+  expect(all.out).toMatch(/poster .* new\nidle .*\nfeed .* requested$/);
+  expect((await run('link search --unused-since 2030-04-01')).out).toMatch(/^CODE.*\nidle .*$/);
+  expect(await run('link delete feed --if-unused-since 2030-04-01')).toMatchObject({
+    exitCode: 4,
+    err: expect.stringContaining('it was requested since that time'),
+  });
+  expect(await run('link delete idle --if-unused-since 2030-04-01')).toMatchObject({ exitCode: 0 });
   expect(await run('link search --omit-new')).toMatchObject({ exitCode: 2 });
+});
+
+test.each([1, 2, 3, 9])('the list of a creator ends with its expired links, in pages of %i', async (limit) => {
+  const { node, api, expiryIn } = await startAttention();
+  const own = { url, creatorId: 'ann' };
+  for (const code of ['over1', 'over2']) await api.createLink({ body: { ...own, code, expiresAt: expiryIn(1000) } });
+  await api.createLink({ body: { url, code: 'foreign', expiresAt: expiryIn(1000) } });
+  for (const code of ['live1', 'live2', 'deleted']) {
+    node.shards.nowMs += 1000;
+    await api.createLink({ body: { ...own, code } });
+  }
+  await api.deleteLink({ code: 'deleted' });
+  const pages: string[][] = [];
+  let cursor: string | undefined;
+  do {
+    const line = `link list --creator-id ann --output json --limit ${limit}${cursor ? ` --cursor ${cursor}` : ''}`;
+    const { out } = await runCli(line.split(' '), { SHORTLINK_API: node.origin, SHORTLINK_TOKEN: adminToken });
+    const page = JSON.parse(out) as { links: { code: string }[]; nextCursor?: string };
+    pages.push(page.links.map(({ code }) => code));
+    cursor = page.nextCursor;
+  } while (cursor !== undefined);
+  expect(pages.flat()).toEqual(['live1', 'live2', 'over2', 'over1']);
+  expect(Math.max(...pages.map(({ length }) => length))).toBeLessThanOrEqual(limit);
 });

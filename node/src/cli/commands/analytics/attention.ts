@@ -9,6 +9,7 @@ import { splitCode } from '@shortlink/common/domains.ts';
 import { shellWord } from '@shortlink/common/shell-word.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { clientOf, queryClientOf } from '../../client/api-client.ts';
+import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { cells } from '../../output/cells.ts';
@@ -25,17 +26,18 @@ export const attentionList = command({
       default: 'mine',
       help: 'mine has the problems of your links and your teams’; if you can change no link, the default is all. fixable has those of all links that you may change, and unknownCodes the codes that resemble no link.',
     },
+    'creator-id': { kind: 'string', verbatim: true, help: 'Only the entries of this owner.' },
     domain: { kind: 'string', help: 'With --view unknownCodes, only this domain, which may be "default".' },
     limit: { kind: 'int', min: 1, max: attentionMaxEntries, default: 50, help: 'Maximum number of entries.' },
     ...teamFlags,
     ...clientFlags,
   },
   run: async ({ flags, given, io }) => {
-    const { domain, limit } = flags;
+    const { domain, limit, 'creator-id': creatorId } = flags;
     const view = given.has('view') ? flags.view : undefined;
     if (domain !== undefined && view !== 'unknownCodes')
       throw new CliError('usage', '--domain requires --view unknownCodes');
-    const list = await queryClientOf(apiOf(flags), io).listAttention({ view, domain, limit });
+    const list = await queryClientOf(apiOf(flags), io).listAttention({ view, creatorId, domain, limit });
     // Members and contributors must act for a team to change its links.
     const needsTeam = list.view !== 'all' && list.otherOwners === undefined;
     const rows = list.entries.map((entry) => {
@@ -45,6 +47,7 @@ export const attentionList = command({
     printResult(io, flags.output, list, () =>
       rows.length === 0 ? 'no entries' : renderTable(['visits', 'kind', 'code', 'detail', 'fix'], rows),
     );
+    if (rows.length === 0) await checkOwners(apiOf(flags), io, [creatorId]);
     if (list.hasMore) io.err('there are more entries; raise --limit, or fix or dismiss these');
     if (list.otherOwners) io.err(`other owners have ${list.otherOwners} more; list them with --view fixable`);
     if (!list.complete)
@@ -103,8 +106,9 @@ export const linkActivity = command({
   },
 });
 
-function detailOf({ kind, link, suggestion, deadUrls }: AttentionEntry): string | undefined {
-  if (kind === 'unknownCode') return suggestion && `resembles ${suggestion.code}`;
+function detailOf({ kind, link, suggestion, alternatives = [], deadUrls }: AttentionEntry): string | undefined {
+  if (kind === 'unknownCode')
+    return suggestion && `resembles ${[suggestion, ...alternatives].map(({ code }) => code).join(', ')}`;
   if (kind === 'deadDestination') return deadUrls?.join(' ');
   return kind === 'expiring' ? `expires ${link?.expiresAt}` : link?.status;
 }

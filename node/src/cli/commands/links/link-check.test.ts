@@ -123,7 +123,7 @@ test('Needs attention lists a destination from when it is found dead until it wo
   const entriesAfter = async (next: number, flags = local): Promise<number> => {
     status = next;
     expect((await check(flags)).err).toContain('checked 1 link');
-    return (await api.attention.list(10, options)).entries.length;
+    return (await api.attention.list({ limit: 10 }, options)).entries.length;
   };
   expect(await entriesAfter(404, `${local} --no-report`)).toBe(0);
   expect([await entriesAfter(404), await entriesAfter(403), await entriesAfter(200)]).toEqual([1, 1, 0]);
@@ -164,7 +164,10 @@ test('a protected link that was not opened keeps its tag and its entry, until it
   await api.links.create({ code: 'page', url: origin, confirmVisit: true }, options);
   const stateAfter = async (flag: string): Promise<unknown> => {
     await check(`${local} --tag-broken broken ${flag}`);
-    return [(await api.links.get('page', options)).tags, (await api.attention.list(10, options)).entries.length];
+    return [
+      (await api.links.get('page', options)).tags,
+      (await api.attention.list({ limit: 10 }, options)).entries.length,
+    ];
   };
   expect(await stateAfter('--open-protected')).toEqual([['broken'], 1]);
   expect(await stateAfter('--scheduled')).toEqual([['broken'], 1]);
@@ -178,7 +181,8 @@ test('no check opens a link that is exempt or has not started, and a scheduled o
   await api.links.create({ code: 'dead', url: `${origin}/dead` }, options);
   await api.links.create({ code: 'soon', url: `${origin}/soon`, validFromMs }, options);
   await api.links.create({ code: 'private', url: `${origin}/private`, tags: ['No-Check'] }, options);
-  const listed = async () => (await api.attention.list(10, options)).entries.map(({ code }) => code).toSorted();
+  const listed = async () =>
+    (await api.attention.list({ limit: 10 }, options)).entries.map(({ code }) => code).toSorted();
   for (const [flags, exitCode] of [
     [local, 1],
     [`${local} --scheduled`, 0],
@@ -241,7 +245,7 @@ test.each([
   expect(out).toContain(cause);
   const scheduled = await check('--host-delay 0 --scheduled');
   expect(scheduled).toMatchObject({ exitCode: 1, err: expect.stringContaining('no destination could be judged') });
-  expect((await api.attention.list(10, options)).entries).toEqual([]);
+  expect((await api.attention.list({ limit: 10 }, options)).entries).toEqual([]);
 });
 
 test.each(['nameError', 'noData'] as const)('all links are dead if the name server returns %s', async (mode) => {
@@ -267,7 +271,7 @@ test('a name that only an intranet can know is never dead', async () => {
     const { exitCode, out } = await check(`${local} --output json`);
     expect([exitCode, JSON.parse(out)]).toMatchObject([0, { ok: 1, dead: 0, unknown: 2 }]);
   }
-  expect((await api.attention.list(10, options)).entries).toEqual([]);
+  expect((await api.attention.list({ limit: 10 }, options)).entries).toEqual([]);
 });
 
 /** Creates a link to a site that can fail, and one to another site. Returns a function that checks them later. */
@@ -283,7 +287,7 @@ async function startFlaky() {
     Object.assign(modes, { flaky, other });
     api.shards.nowMs += afterMs;
     await check(`${local} --scheduled`);
-    return (await api.attention.list(10, options)).entries.map(({ code }) => code);
+    return (await api.attention.list({ limit: 10 }, options)).entries.map(({ code }) => code);
   };
 }
 
@@ -318,7 +322,7 @@ test('a host that limits requests is not unreachable', async () => {
   await api.links.create({ url: `http://other.test:${(await startLoopback()).port}/` }, options);
   for (let day = 0; day < 2; day++, api.shards.nowMs += dayMs)
     expect(await check(local)).toMatchObject({ exitCode: 0, out: expect.stringContaining('not checked') });
-  expect((await api.attention.list(10, options)).entries).toEqual([]);
+  expect((await api.attention.list({ limit: 10 }, options)).entries).toEqual([]);
 });
 
 test('a failure does not count if no other destination works', async () => {
@@ -338,5 +342,5 @@ test('a scheduled check stores its other results on a node that does not know fa
   const details = { field: 'unreachable', reason: 'unknownField' } as const;
   vi.spyOn(api.attention, 'reportUnreachable').mockRejectedValue(new ServiceError('invalid', 'unknown', details));
   expect((await check(`${local} --scheduled`)).exitCode).toBe(0);
-  expect((await api.attention.list(10, options)).entries).toMatchObject([{ code: '404' }]);
+  expect((await api.attention.list({ limit: 10 }, options)).entries).toMatchObject([{ code: '404' }]);
 });

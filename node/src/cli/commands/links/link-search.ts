@@ -21,7 +21,6 @@ import { printResult } from '../../output/print-result.ts';
 
 const creatorFlag = { kind: 'string', verbatim: true, help: 'Only links of this creator.' } as const;
 const limitFlag = { kind: 'int', min: 1, max: limits.listMaxLinks } as const;
-const namedLinksMax = 5;
 
 /** The filters that `link search` and `export` share. */
 export const filterFlags = {
@@ -61,12 +60,12 @@ export const linkSearch = command({
     'unused-since': {
       kind: 'string',
       unit: 'DATE',
-      help: 'Only links that have had no visitor since this date or time.',
+      help: 'Only links that were neither requested nor changed since this date or time.',
     },
     'omit-new': {
       kind: 'bool',
       default: true,
-      help: 'With --unused-since, omit scheduled links and those created or started since then. --omit-new=false lists them too.',
+      help: 'With --unused-since, omit the links that have had no visitor, but are scheduled, or were created, changed or requested since then. --omit-new=false lists them with a warning.',
     },
     sort: {
       kind: 'enum',
@@ -104,9 +103,6 @@ export const linkSearch = command({
     const result = { links, nextCursor: cursor, complete, truncated, truncatedAt, unusedCaveat };
     printResult(io, flags.output, result, () => resultText(links, cursor, column));
     if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
-    const requested = links.filter(({ unusedWarning }) => unusedWarning === 'requested');
-    if (requested.length > 0)
-      io.err(`warning: still requested by programs, such as feed readers or crawlers: ${named(requested)}`);
     requireWhole(result);
   },
 });
@@ -144,11 +140,6 @@ function unusedFilterOf(since: string | undefined, omitNew: boolean | undefined)
   if (since !== undefined) return { unusedSince: timestampOf('unused-since', since, '00:00'), omitNew };
   if (omitNew !== undefined) throw new CliError('usage', '--omit-new requires --unused-since');
   return undefined;
-}
-
-function named(links: readonly FoundLink[]): string {
-  const codes = links.slice(0, namedLinksMax).map(({ code }) => code);
-  return codes.join(', ') + (links.length > codes.length ? ` and ${links.length - codes.length} more` : '');
 }
 
 const columnFields = { created: 'createdAt', clicks: 'clicks', 'last click': 'lastClickAt' } as const;

@@ -11,6 +11,7 @@ import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, checkHeaderValue, clientFlags, readFlags, teamFlags } from '../../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
+import { timestampOf } from '../../client/typed-time.ts';
 import { linkText } from '../../output/link-text.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
@@ -26,14 +27,30 @@ export const mutationFlags = {
   },
   ...ackFlags,
 } as const;
-const revisionFlags = {
+const conditionFlags = {
   'if-revision': {
     kind: 'int',
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
     help: 'Fail unless the link has this revision.',
   },
+  'if-unused-since': {
+    kind: 'string',
+    unit: 'DATE',
+    help: 'Fail unless link search --unused-since would find the link. An update also needs --if-revision.',
+  },
 } as const;
+
+function conditionsOf(flags: {
+  readonly 'if-revision': number | undefined;
+  readonly 'if-unused-since': string | undefined;
+}): { readonly ifRevision: number | undefined; readonly ifUnusedSince: string | undefined } {
+  const { 'if-revision': ifRevision, 'if-unused-since': since } = flags;
+  return {
+    ifRevision,
+    ifUnusedSince: since === undefined ? undefined : timestampOf('if-unused-since', since, '00:00'),
+  };
+}
 
 export const linkCreate = command({
   path: ['link', 'create'],
@@ -139,7 +156,7 @@ export const linkUpdate = command({
     ...expiryFlags,
     ...optionFlags,
     ...optionRemovalFlags,
-    ...revisionFlags,
+    ...conditionFlags,
     ...mutationFlags,
     ...teamFlags,
     ...clientFlags,
@@ -160,7 +177,7 @@ export const linkUpdate = command({
       throw new CliError('usage', 'nothing to change; pass at least one field, such as --url or --title');
     const link = await clientOf(apiOf(flags)).updateLink({
       code: await pathCodeOf(apiOf(flags), args.code),
-      ifRevision: flags['if-revision'],
+      ...conditionsOf(flags),
       idempotencyKey: flags['idempotency-key'],
       body,
     });
@@ -173,11 +190,11 @@ export const linkDelete = command({
   path: ['link', 'delete'],
   summary: 'Delete a link; its code is not reused',
   args: [codeArgument],
-  flags: { ...revisionFlags, ...mutationFlags, ...teamFlags, ...clientFlags },
+  flags: { ...conditionFlags, ...mutationFlags, ...teamFlags, ...clientFlags },
   run: async ({ flags, args, io }) => {
     await warningClientOf(apiOf(flags), io).deleteLink({
       code: await pathCodeOf(apiOf(flags), args.code),
-      ifRevision: flags['if-revision'],
+      ...conditionsOf(flags),
       idempotencyKey: flags['idempotency-key'],
     });
     printResult(io, flags.output, undefined, () => `deleted ${args.code}`);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { InputOf } from '@shortlink/api/operation.ts';
 import { write } from '@shortlink/api/permissions.ts';
 import type { attentionOperations } from '@shortlink/api/resources/attention.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
@@ -23,12 +24,15 @@ export function attentionHandlers(
 ): Handlers<typeof attentionOperations> {
   const listView = async (
     view: AttentionView,
-    { domain, limit }: { readonly domain?: string | undefined; readonly limit: number },
+    { domain, creatorId, limit }: InputOf<typeof attentionOperations.listAttention>,
     { options, principal }: Context,
   ): ReturnType<AttentionService['list']> => {
-    if (view === 'all') return attention.list(limit, options);
+    if (view === 'all') return attention.list({ limit, creatorId }, options);
     const responsibility = await responsibilityOf(defined(principal, 'principal'), teams, options);
-    if (view !== 'unknownCodes') return attention.tasks({ limit, onlyOwn: view === 'mine' }, responsibility, options);
+    if (view !== 'unknownCodes')
+      return attention.tasks({ limit, creatorId, onlyOwn: view === 'mine' }, responsibility, options);
+    if (creatorId !== undefined)
+      throw new ServiceError('invalid', 'the codes of the view unknownCodes have no owner', { field: 'creatorId' });
     if (!responsibility.changesAll)
       throw new ServiceError('forbidden', 'listing unknown codes requires permission to change all links');
     return attention.unknownCodes(limit, domain, options);
@@ -37,10 +41,11 @@ export function attentionHandlers(
     listAttention: async (input, context) => {
       const view = input.view ?? (changesLinks(defined(context.principal, 'principal')) ? 'mine' : 'all');
       const list = await listView(view, input, context);
-      const entries = list.entries.map(({ link, suggestion, ...entry }) => ({
+      const entries = list.entries.map(({ link, suggestion, alternatives, ...entry }) => ({
         ...entry,
         link: link && foundJson(link, shortUrls),
         suggestion: suggestion && foundJson(suggestion, shortUrls),
+        alternatives: alternatives?.map((one) => foundJson(one, shortUrls)),
       }));
       return { ...list, entries, view };
     },

@@ -184,3 +184,38 @@ test('a member can undo the dismissal of their own misprint without repeating th
   await expect(undo('admin')).rejects.toMatchObject({ status: 403 });
   expect(await listed(ann, 'mine')).toContain('5 promo1O addAlias');
 });
+
+test('creatorId limits a view to one owner, and reveals no other', async () => {
+  const { clientOf } = await withOwners();
+  for (const [name, role, view, creatorId, codes] of [
+    ['ann', 'member', 'mine', 'team:shop', ['mneu']],
+    ['ann', 'member', 'fixable', 'ann', ['promo1O']],
+    ['ann', 'member', 'fixable', 'bob', []],
+    ['ann', 'member', 'all', 'bob', []],
+    ['eve', 'editor', 'fixable', 'bob', ['off']],
+    ['vi', 'viewer', 'all', 'bob', ['off']],
+  ] as const) {
+    const { entries } = await (await clientOf(name, role)).listAttention({ view, creatorId });
+    expect(
+      entries.map(({ code }) => code),
+      `${role} ${view} ${creatorId}`,
+    ).toEqual(codes);
+  }
+  const unknown = (await clientOf('eve', 'editor')).listAttention({ view: 'unknownCodes', creatorId: 'bob' });
+  await expect(unknown).rejects.toMatchObject({ status: 422, field: 'creatorId' });
+});
+
+test('a misprint offers every similar link that the caller may see', async () => {
+  const { api, visit, clientOf } = await startAttention();
+  const own = Array.from('acdfghjkmnp', (letter) => `room-${letter}`);
+  for (const code of own) await api.createLink({ body: { code, url, creatorId: 'ann' } });
+  await api.createLink({ body: { code: 'room-z', url, creatorId: 'bob' } });
+  await api.createLink({ body: { code: 'room-y', url: 'alias-of:room-c', creatorId: 'ann' } });
+  await visit('room-', 3);
+  const offered = async (client: typeof api) =>
+    (await client.listAttention({})).entries
+      .flatMap(({ suggestion, alternatives = [] }) => [suggestion, ...alternatives])
+      .map((link) => link?.code);
+  expect(await offered(await clientOf('ann', 'member'))).toEqual(own);
+  expect(await offered(api)).toEqual([...own, 'room-z']);
+});

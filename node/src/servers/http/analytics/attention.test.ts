@@ -124,7 +124,7 @@ test('only repeated paths that could be misprints are stored, for 30 days', asyn
   await visit('secret');
   expect(await listed()).toEqual(['3 menü.pdf createLink']);
   for (const off of [{ unknownCodes: false }, { enabled: 'false' }, { keepDays: 7 }] as const)
-    expect((await serviceWith(off).list(10, options)).entries).toEqual([]);
+    expect((await serviceWith(off).list({ limit: 10 }, options)).entries).toEqual([]);
   node.shards.nowMs += dayMs;
   expect(await stored(tools, 'unknownCodes')).toEqual([]);
 });
@@ -168,7 +168,7 @@ test('an unknown code is not hidden because its lookup fails', async () => {
   const { node, visit, serviceWith } = await startAttention();
   await visit('flyre', 3);
   using _ = vi.spyOn(node.shards, 'resolve').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
-  await expect(serviceWith({}).list(10, options)).rejects.toMatchObject({ kind: 'unavailable' });
+  await expect(serviceWith({}).list({ limit: 10 }, options)).rejects.toMatchObject({ kind: 'unavailable' });
 });
 
 test('a round counts the misses of at most 10,000 links', async () => {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import type { Api } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
@@ -115,7 +116,7 @@ test('no link is unused while clicks may be missing', async () => {
   admin.mockRestore();
 });
 
-test('new and scheduled links are marked or omitted, and those that programs request are marked', async () => {
+test('new, scheduled and requested links are omitted, or marked on request', async () => {
   const { node, api, click } = await withClicks();
   node.shards.nowMs += dayMs;
   await api.createLink({ body: { code: 'scheduled', url, validFrom: '2031-01-01T00:00:00Z' } });
@@ -139,7 +140,7 @@ test('new and scheduled links are marked or omitted, and those that programs req
     'new1 new',
     'new2 new',
   ]);
-  expect(await warnings()).toEqual(['a', 'b requested', 'd']);
+  expect(await warnings()).toEqual(['a', 'd']);
   // The index skips new links, so that a large import does not leave the first pages empty.
   const newest = await api.searchLinks({ unusedSince: '2030-04-01', q: 'new', omitNew: true, limit: 1 });
   expect(newest).toEqual({ links: [], complete: true, omitNew: true, unusedSince: '2030-04-01T00:00:00.000Z' });
@@ -150,4 +151,107 @@ test('no link is unused while its aliases are unknown', async () => {
   const { node, unused } = await withClicks();
   using _ = vi.spyOn(node.search, 'aliasesOf').mockResolvedValue({ links: [], complete: false });
   expect(await unused('2030-03-01')).toEqual(['', false]);
+});
+
+const unusedSince = '2030-05-01';
+
+/** The links were created long before `unusedSince`, and the statistics reach back that far. */
+async function withOldLinks(links: Readonly<Record<string, Partial<Api.NewLink>>>) {
+  const fixture = await startAttention();
+  const { node, api } = fixture;
+  await api.createLinks({ body: { links: Object.entries(links).map(([code, more]) => ({ code, url, ...more })) } });
+  await api.createLink({ body: { code: 'busy', url } });
+  const click = async (code: string, at = '2030-08-01') => api.importClicks({ body: { code, visits: [{ at }] } });
+  await click('busy', '2030-03-15');
+  node.shards.nowMs += 150 * dayMs;
+  await click('busy');
+  const found = async (omitNew?: boolean) =>
+    (await api.searchLinks({ unusedSince, omitNew })).links
+      .map(({ code, unusedWarning }) => [code, unusedWarning].join(' ').trim())
+      .toSorted();
+  return { ...fixture, click, found };
+}
+
+test('a link that was edited, or whose form was opened, is in use', async () => {
+  const { api, visit, listed, found, expiryIn } = await withOldLinks({
+    idle: {},
+    repointed: {},
+    restored: {},
+    extended: { expiresAt: '2031-01-01T00:00:00Z' },
+    target: {},
+    secret: { password: 'open sesame' },
+    once: { confirmVisit: true, maxVisits: 1 },
+    previewed: { maxVisits: 1 },
+  });
+  await api.updateLink({ code: 'repointed', body: { url: `${url}new` } });
+  await api.deleteLink({ code: 'restored' });
+  await api.restoreLink({ body: { code: 'restored' } });
+  await api.updateLink({ code: 'extended', body: { expiresAt: expiryIn(900 * dayMs) } });
+  await api.createLink({ body: { code: 'alias', url: 'alias-of:target' } });
+  for (const code of ['secret', 'once']) await visit(code);
+  await visit('previewed', 1, 'Slackbot-LinkExpanding 1.0');
+  expect(await found()).toEqual(['idle']);
+  expect(await found(false)).toEqual([
+    'extended changed',
+    'idle',
+    'once requested',
+    'previewed requested',
+    'repointed changed',
+    'restored changed',
+    'secret requested',
+    'target new',
+  ]);
+  // A form turns nobody away.
+  expect([await listed(), await api.getLinkActivity({ code: 'secret' })]).toEqual([[], { turnedAway: [] }]);
+});
+
+test('a conditional write fails once the link is in use, and its retry gets the first result', async () => {
+  const { node, api, click, found } = await withOldLinks({
+    a: {},
+    b: {},
+    c: {},
+    d: {},
+    e: { url: 'https://e.example/' },
+  });
+  expect(await found()).toEqual(['a', 'b', 'c', 'd', 'e']);
+  const conditions = async (code: string) => {
+    const { revision } = await api.getLink({ code });
+    return { code, ifUnusedSince: unusedSince, ifRevision: revision, idempotencyKey: code };
+  };
+  const disable = { body: { disabled: true } };
+  await click('a');
+  await api.createLink({ body: { code: 'alias', url: 'alias-of:b' } });
+  for (const [code, cause] of Object.entries({ a: 'a visitor', b: 'was created', alias: 'is an alias' })) {
+    const failure = { status: 412, field: 'ifUnusedSince', message: expect.stringContaining(cause) };
+    await expect(api.deleteLink(await conditions(code))).rejects.toMatchObject(failure);
+    await expect(api.updateLink({ ...(await conditions(code)), ...disable })).rejects.toMatchObject(failure);
+  }
+  const [deletion, update] = [await conditions('c'), await conditions('d')];
+  for (let attempt = 0; attempt < 2; attempt++) {
+    await api.deleteLink(deletion);
+    expect(await api.updateLink({ ...update, ...disable })).toMatchObject({ disabled: true });
+  }
+  await expect(api.deleteLink({ ...update, idempotencyKey: 'stale' })).rejects.toMatchObject({ field: 'ifRevision' });
+  const last = { code: 'e', ifUnusedSince: unusedSince };
+  await expect(api.updateLink({ ...last, ...disable })).rejects.toThrow('needs the revision');
+  await expect(api.deleteLink({ ...last, ifUnusedSince: '2031-01-01' })).rejects.toThrow('in the future');
+  using _ = vi.spyOn(node.shards, 'admin').mockRejectedValue(new ServiceError('unavailable', 'no leader'));
+  await expect(api.deleteLink(last)).rejects.toThrow('may hold recent clicks');
+});
+
+test('omitted links leave no page empty, and every page has the total', async () => {
+  const codes = ['a', 'b', 'c', 'd', 'e'];
+  const { api } = await withOldLinks(Object.fromEntries(codes.map((code) => [code, {}])));
+  const links = Array.from({ length: 300 }, (_, i) => ({ code: `i${i}`, url, createdAt: '2030-04-01T00:00:00Z' }));
+  await api.importLinks({ body: { links } });
+  const pages = [];
+  let cursor: string | undefined;
+  do {
+    const page = await api.searchLinks({ unusedSince, includeTotal: true, limit: 2, cursor });
+    pages.push(page);
+    cursor = page.nextCursor;
+  } while (cursor !== undefined);
+  expect(pages.map((page) => `${page.links.length} of ${page.total}`)).toEqual(['2 of 5', '2 of 5', '1 of 5']);
+  expect(pages.flatMap((page) => page.links.map(({ code }) => code)).toSorted()).toEqual(codes);
+  expect(pages[0]?.unusedCaveat).toContain('has no date');
 });

@@ -2,7 +2,9 @@
 // Implements the operations on links.
 import type { Json } from '@shortlink/api/operation.ts';
 import type { linkChanges, linkOperations, newLink } from '@shortlink/api/resources/links.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
+import type { AttentionService } from '../../../services/attention/attention.ts';
 import type { ShortUrls } from '../../../services/domains/short-urls.ts';
 import { targetCodeOf } from '../../../services/links/aliases/alias-targets.ts';
 import type { NewLink } from '../../../services/links/fields/link-fields.ts';
@@ -19,7 +21,7 @@ import { linkJson } from './link-json.ts';
 import { qrResponse } from './qr-image.ts';
 
 export function linkHandlers(
-  links: LinksService,
+  { links, attention }: { readonly links: LinksService; readonly attention: AttentionService },
   shortUrls: ShortUrls,
   localUrls: ShortUrls,
 ): Handlers<typeof linkOperations> {
@@ -70,12 +72,18 @@ export function linkHandlers(
         ]);
       return qrResponse(localUrls.of(link.code), image);
     },
-    updateLink: async ({ code, body }, { options }) =>
-      linkJson(
-        await links.update(code, { ...linkChangesOf(body), ifRevision: options.ifRevision }, options),
-        shortUrls,
-      ),
-    deleteLink: async ({ code }, { options, setHeader }) => {
+    updateLink: async ({ code, ifUnusedSince, body }, { options }) => {
+      const { ifRevision } = options;
+      // The update puts the link in use, so only the revision tells its retry from a new request.
+      if (ifUnusedSince !== undefined && ifRevision === undefined)
+        throw new ServiceError('invalid', 'an update with ifUnusedSince also needs the revision of the link', {
+          field: 'ifUnusedSince',
+        });
+      if (ifUnusedSince !== undefined) await attention.checkUnused(code, ifUnusedSince.ms, options);
+      return linkJson(await links.update(code, { ...linkChangesOf(body), ifRevision }, options), shortUrls);
+    },
+    deleteLink: async ({ code, ifUnusedSince }, { options, setHeader }) => {
+      if (ifUnusedSince !== undefined) await attention.checkUnused(code, ifUnusedSince.ms, options);
       await links.delete(code, options);
       setWarningHeader({ setHeader }, await links.aliasWarnings(code, options));
     },

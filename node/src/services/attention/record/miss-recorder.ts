@@ -2,7 +2,6 @@
 // Counts the misses of one node. They are tallied by code, and stored in rounds that run one at a time, so the number of
 // writes does not depend on the number of requests. What a round cannot store waits for the next one.
 import { defined } from '@shortlink/common/assert.ts';
-import type { TurnAwayReason } from '@shortlink/common/attention.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { addAmount } from '../../../core/statemachine/rows/add-sums.ts';
@@ -24,8 +23,8 @@ import { asServiceError } from '../../shared/result-errors.ts';
 import type { Visitor } from '../../visitors/visitors.ts';
 import { entryId, listedDays, utcDayOf } from '../storage/attention-records.ts';
 import { FrequentCodes } from './frequent-codes.ts';
-import { sampleWeight } from './misses.ts';
-import type { MissKind } from './misses.ts';
+import { formMiss, sampleWeight } from './misses.ts';
+import type { LinkMiss, MissKind } from './misses.ts';
 import { storeUnknownCodes } from './store-unknown-codes.ts';
 
 interface MissOptions extends ServiceDependencies, FlushTimes, Pick<BufferOptions, 'metrics'> {
@@ -45,7 +44,7 @@ export class MissRecorder {
   readonly #unknown = new FrequentCodes();
   readonly #changedDomains = new Set<string>();
   /** The visitors of each code whose link has not been looked up yet. */
-  readonly #turnedAway = new Map<string, Map<TurnAwayReason, number>>();
+  readonly #turnedAway = new Map<string, Map<LinkMiss, number>>();
   /** The day on which this node last flagged each link's series. */
   readonly #flaggedDays = new Map<string, number>();
   #round: Promise<void> = Promise.resolve();
@@ -59,7 +58,7 @@ export class MissRecorder {
   }
 
   add(code: string, kind: MissKind, visitor: Requester): void {
-    if (visitor.kind !== 'person') return;
+    if (visitor.kind !== 'person' && kind !== formMiss) return;
     if (kind === 'unknown' || kind === 'sampled')
       this.#addUnknown(code, kind === 'sampled' ? sampleWeight : 1, visitor);
     else this.#addTurnedAway(code, kind);
@@ -89,10 +88,10 @@ export class MissRecorder {
       this.#changedDomains.add(domainOf(code));
   }
 
-  #addTurnedAway(code: string, reason: TurnAwayReason): void {
+  #addTurnedAway(code: string, reason: LinkMiss): void {
     if (this.#turnedAway.size >= linksMax && !this.#turnedAway.has(code))
       return this.#options.metrics.add('shortlink_node_visits_dropped_total', 1);
-    const counts = this.#turnedAway.get(code) ?? new Map<TurnAwayReason, number>();
+    const counts = this.#turnedAway.get(code) ?? new Map<LinkMiss, number>();
     addAmount(counts, reason, 1);
     this.#turnedAway.set(code, counts);
   }
@@ -128,7 +127,7 @@ export class MissRecorder {
       });
   }
 
-  /** The flags are written first, so that the list finds every link that has counts. */
+  /** The flags are written first, so that the list finds every link that has turned visitors away. */
   async #storeTurnedAway(codes: string[], step: () => CallOptions): Promise<void> {
     const { shards } = this.#options;
     while (codes.length > 0) {
@@ -143,7 +142,11 @@ export class MissRecorder {
   async #flag(seriesByCode: ReadonlyMap<string, string>, options: CallOptions): Promise<void> {
     const today = utcDayOf(this.#options.clock.nowMs());
     const expiresAtMs = (today + listedDays(this.#options.keepDays)) * dayMs;
-    const due = [...seriesByCode].filter(([, series]) => this.#flaggedDays.get(series) !== today);
+    const hasTurnedAway = (code: string): boolean =>
+      [...(this.#turnedAway.get(code)?.keys() ?? [])].some((kind) => kind !== formMiss);
+    const due = [...seriesByCode].filter(
+      ([code, series]) => hasTurnedAway(code) && this.#flaggedDays.get(series) !== today,
+    );
     const flags = due.map(([code]) => ({ id: entryId(code, 'turnedAway'), value: emptyBytes, expiresAtMs }));
     await changeRecords(this.#options, 'linkFlag', flags, options);
     if (this.#flaggedDays.size >= linksMax) this.#flaggedDays.clear();
