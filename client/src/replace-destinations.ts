@@ -87,24 +87,32 @@ export function replaceInUrl(text: string, { from, to, otherHost }: Replacement)
 /** Returns an edit for each link that the replacement changes. */
 export function planReplacement(links: readonly Link[], replacement: Replacement): readonly DestinationEdit[] {
   return links.flatMap((link) => {
-    const before: Destinations = {};
-    const after: Destinations = {};
-    for (const field of urlFields) {
-      const url = link[field];
-      if (url === undefined) continue;
-      const replaced = replaceInUrl(url, replacement);
-      if (replaced === url) continue;
-      before[field] = url;
-      after[field] = replaced;
-    }
-    const { code, revision, rules = [] } = link;
-    const newRules = rules.map((rule) => ({ ...rule, url: replaceInUrl(rule.url, replacement) }));
-    if (newRules.some(({ url }, i) => url !== rules[i]?.url)) {
-      before.rules = rules;
-      after.rules = newRules;
-    }
-    return Object.keys(after).length === 0 ? [] : [{ code, revision, before, after }];
+    const replaced: Destinations = {
+      rules: (link.rules ?? []).map((rule) => ({ ...rule, url: replaceInUrl(rule.url, replacement) })),
+    };
+    for (const field of urlFields)
+      if (link[field] !== undefined) replaced[field] = replaceInUrl(link[field], replacement);
+    return editOf(link, replaced) ?? [];
   });
+}
+
+/** Returns the edit that gives a link's destinations these URLs, or undefined if it has them. */
+export function editOf(link: Link, wanted: Readonly<Destinations>): DestinationEdit | undefined {
+  const before: Destinations = {};
+  const after: Destinations = {};
+  for (const field of urlFields) {
+    const url = link[field];
+    const next = wanted[field];
+    if (url === undefined || next === undefined || next === url) continue;
+    before[field] = url;
+    after[field] = next;
+  }
+  const { code, revision, rules = [] } = link;
+  if (wanted.rules?.some(({ url }, i) => url !== rules[i]?.url) === true) {
+    before.rules = rules;
+    after.rules = wanted.rules;
+  }
+  return Object.keys(after).length === 0 ? undefined : { code, revision, before, after };
 }
 
 /** Returns the edit that undoes this one. Unlike a restore from history, it does not revive an expired link. */

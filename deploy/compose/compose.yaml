@@ -59,7 +59,7 @@ services:
       # SHORTLINK_OIDC_CLIENT_ID: shortlink
       # SHORTLINK_OIDC_CLIENT_SECRET_FILE: /run/oidc-client-secret
       # SHORTLINK_OIDC_DISPLAY_NAME: Keycloak
-      # SHORTLINK_OIDC_ROLES: link-admins=admin,staff=contributor
+      # SHORTLINK_OIDC_ROLES: link-admins=admin,staff=member
     volumes:
       - data:/data
       - &backups

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Needs attention and the filter for unused links, on the untidy sample data. The tests share one cluster, and the
 // first ones only read.
+import { defined } from '@shortlink/common/assert.ts';
 import type { Locator, Page } from 'playwright-core';
 import { beforeEach, expect, test } from 'vitest';
 import { demoPeople } from '../../node/src/cli/dev/demo-data.ts';
 import { userAgents } from '../harness/user-agents.ts';
 import { eventually } from '../harness/wait.ts';
 import { useSite } from './testing/site.ts';
-import { capture, expectCodes, expectText, field, navigate, press, signIn } from './testing/steps.ts';
+import { capture, expectCodes, expectText, field, navigate, press, selectWorkspace, signIn } from './testing/steps.ts';
 
 const site = useSite({ authentication: true, demo: true, set: ['clicks.ignoreParameter=nocount'] });
 const patience = { timeout: 120_000 };
@@ -24,11 +25,12 @@ const problems = {
 };
 type Problem = keyof typeof problems;
 
+/** Amara and Jonas start in their only team, and Mei, who has two, with her own links. */
 const firstScreens: Record<keyof typeof demoPeople, Problem[]> = {
-  amara: ['disabled', 'lookAlike'],
-  mei: ['dead', 'disabled', 'expired', 'misprint'],
+  amara: ['disabled'],
+  mei: ['expired', 'misprint'],
   priya: [],
-  jonas: ['dead', 'deleted'],
+  jonas: ['dead'],
   olivia: ['expiring'],
   tomas: [],
 };
@@ -71,23 +73,24 @@ test.each(Object.entries(firstScreens))('the first screen of %s shows exactly %j
     const headers = { authorization: `Bearer ${token}` };
     const response = await fetch(`${site.cluster.node(0).api}/api/v1/attention?view=mine`, { headers });
     expect(await response.json()).toMatchObject({ entries: [], complete: true });
-  }
+  } else await press(page, 'Show');
   await expectProblems(page, expected);
   await page.screenshot({ path: `.reports/console/attention-${person}.png` });
 });
 
-test('on a phone, the card is one line until it is opened, and a search hides it', async () => {
-  const page = await openAs('mei');
-  await capture(page, 'attention', 'does not exist, but resembles');
-  await page.setViewportSize({ width: 390, height: 844 });
+test('the card is one line above the filters until it is opened', async () => {
+  const page = await openAs('amara');
+  await capture(page, 'attention', 'Needs attention');
   await expectProblems(page, []);
-  const firstLink = await page.getByRole('list', { name: 'Links' }).getByRole('listitem').first().boundingBox();
-  expect(firstLink?.y).toBeLessThan(700);
+  const topOf = async (locator: Locator) => defined(await locator.boundingBox(), 'a visible element').y;
+  const rows = page.getByRole('list', { name: 'Links' }).getByRole('listitem');
+  await page.setViewportSize({ width: 1280, height: 860 });
+  expect(await topOf(cardOf(page))).toBeLessThan(await topOf(field(page, 'Search links')));
+  expect(await topOf(rows.nth(6))).toBeLessThan(860);
+  await page.setViewportSize({ width: 390, height: 844 });
+  expect(await topOf(rows.first())).toBeLessThan(700);
   await press(page, 'Show');
-  await expectProblems(page, firstScreens.mei);
-  await page.screenshot({ path: '.reports/console/attention-phone-open.png', fullPage: true });
-  await field(page, 'Search links').fill('meetup');
-  await cardOf(page).waitFor({ state: 'detached' });
+  await capture(page, 'attention-open', 'is disabled');
 });
 
 test('an editor reaches the problems of other owners, and the unknown codes of each domain', async () => {
@@ -119,6 +122,7 @@ test('an editor reaches the problems of other owners, and the unknown codes of e
 test('a member fixes every entry by keyboard, and the card disappears with the last', async () => {
   const page = await openAs('mei');
   const card = cardOf(page);
+  await press(page, 'Show');
   const entry = (text: string) => card.getByRole('listitem').filter({ hasText: text });
   const visit = async (path: string) => site.visit(`${path}?nocount`, userAgents.chrome);
   expect(await visit('demo-meetpu')).toBe(404);
@@ -133,36 +137,32 @@ test('a member fixes every entry by keyboard, and the card disappears with the l
   await page.goBack();
   await card.getByRole('button', { name: 'Change expiry' }).press('Enter');
   await page.getByRole('button', { name: 'Save expiry' }).press('Enter');
-  await expectFocus(entry('menu'));
+  await card.waitFor({ state: 'detached' });
 
-  await press(page, 'Switch to sample-marketing');
+  await selectWorkspace(page, 'sample-marketing');
   await card.getByRole('button', { name: 'Enable' }).press('Enter');
-  await expectFocus(entry('service'));
+  await card.waitFor({ state: 'detached' });
   expect(await site.api.getLink({ code: `menu@${bakery}` })).toMatchObject({ disabled: false });
-  await press(page, 'Switch to sample-product');
+  await selectWorkspace(page, 'sample-product');
   await card.getByRole('button', { name: 'Dismiss' }).press('Enter');
   await expectText(page, 'for 30 days');
   await card.waitFor({ state: 'detached' });
   await expectFocus(page.getByRole('heading', { level: 1 }));
 });
 
-test('tidying up offers no new or scheduled link, and warns about those that programs fetch', async () => {
+test('tidying up offers no new or scheduled link, nor one that programs fetch', async () => {
   const page = await openAs('olivia');
   await field(page, 'Activity').selectOption('Unused 30 days');
-  await expectText(page, 'created or started in this period');
+  await expectText(page, 'created or changed in this period');
   await expectCodes(page, []);
   await page.screenshot({ path: '.reports/console/unused-none.png' });
 
   // For a period that starts now, the sample links are old.
   const unused = new Date().toISOString();
   await site.api.createLink({ body: { code: 'at-the-printer', url: 'https://example.com/', tags: ['product'] } });
-  await site.visit('demo-podcast', 'Feedly/1.0');
   await page.goto(`console#/?unused=${unused}&tag=product`);
-  await capture(page, 'unused', 'Fetched by programs');
+  await capture(page, 'unused', 'demo-podcast');
   await expectCodes(page, ['demo-podcast']);
-  await field(page, 'Select all').check();
-  await press(page, 'Delete');
-  await capture(page, 'unused-delete', 'still fetch 1 link');
-  await press(page, 'Deselect 1 link');
-  expect(await field(page, 'Select all').isChecked()).toBe(false);
+  await site.visit('demo-podcast', 'Feedly/1.0');
+  await expectCodes(page, []);
 });

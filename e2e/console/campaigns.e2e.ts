@@ -125,6 +125,12 @@ test('the card of an A/B test counts from its start, even if variant A keeps its
   expect(await card.innerText()).not.toContain('utm_');
   await capture(page, 'ab-test-analytics', 'when the test started. Clicks only reflect the 50/50 split');
   await card.locator('..').screenshot({ path: '.reports/manual/ab-test.png' });
+
+  const { updatedAt } = await site.api.updateLink({ code, body: { rules: [{ percent: 20, url: b }] } });
+  await page.clock.setFixedTime(updatedAt);
+  await page.reload();
+  await capture(page, 'ab-test-waiting', /Results start at .* the 80\/20 split/);
+  expect(await card.locator('.amount').count()).toBe(0);
 });
 
 test('offers to add the UTM values to a rule that lacks them', async () => {

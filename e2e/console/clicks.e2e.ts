@@ -20,6 +20,7 @@ import {
   navigate,
   openTab,
   press,
+  selectWorkspace,
   signIn,
 } from './testing/steps.ts';
 
@@ -278,6 +279,8 @@ test("a contributor sees what a campaign's report covers, and its reader gets th
   const view = 'utmCampaign=autumn&country=DE&days=custom&from=2026-03-02&to=2026-03-02';
   const page = await site.open(`/overview?${view}`, { timezoneId: 'Asia/Tokyo' });
   await signIn(page, token);
+  await selectWorkspace(page, 'All links');
+  await expectText(page, /^57$/);
   await press(page, 'Share');
   await expectText(page, 'Covers 1 link with 8 clicks. Your screen shows 2 links with 57 clicks.');
   await field(page, 'Links of').selectOption({ index: 1 });

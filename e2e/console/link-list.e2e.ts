@@ -69,12 +69,15 @@ test('restores the page number and scroll position when the user returns to the 
   await press(page, 'Next');
   await expectText(page, '101–130 of 130');
   const link = page.getByRole('listitem').getByRole('link').nth(20);
-  for (const back of [async () => page.goBack(), async () => page.getByRole('link', { name: 'All links' }).click()]) {
+  for (const back of [
+    async () => page.goBack(),
+    async () => page.getByRole('link', { name: 'Back to links' }).click(),
+  ]) {
     await link.scrollIntoViewIfNeeded();
     const position = await page.evaluate<number>('scrollY');
     expect(position).toBeGreaterThan(0);
     await link.click();
-    await page.getByRole('link', { name: 'All links' }).waitFor();
+    await page.getByRole('link', { name: 'Back to links' }).waitFor();
     await back();
     await expectText(page, '101–130 of 130');
     expect(await page.evaluate('scrollY')).toBe(position);

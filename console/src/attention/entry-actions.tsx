@@ -5,6 +5,7 @@ import { defaultDomain, splitCode } from '@shortlink/client/codes.ts';
 import { addAlias } from '@shortlink/client/link-aliases.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { isEditable } from '../link/editable.ts';
 import { ExpiryDialog } from '../link/expiry-dialog.tsx';
 import { setDisabled } from '../link/link-actions.ts';
 import { RestoreButton } from '../link/restore-button.tsx';
@@ -15,6 +16,7 @@ import { switchTo } from '../teams/own-owners.ts';
 import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
+import { Select } from '../ui/select.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { dismiss } from './dismiss.ts';
 
@@ -45,8 +47,8 @@ export function EntryActions({ entry, changesAll }: ActionsProps): VNode {
   );
 }
 
-function Fix({ code, fix, link, suggestion }: Api.AttentionEntry): VNode {
-  if (suggestion) return <AliasButton code={code} target={suggestion} />;
+function Fix({ code, fix, link, suggestion, alternatives = [] }: Api.AttentionEntry): VNode {
+  if (suggestion) return <AliasButton code={code} suggestion={suggestion} others={alternatives.filter(isEditable)} />;
   if (link) return <LinkFix link={link} fix={fix} />;
   const { path, domain = defaultDomain } = splitCode(code);
   return (
@@ -60,9 +62,21 @@ function Fix({ code, fix, link, suggestion }: Api.AttentionEntry): VNode {
   );
 }
 
+interface AliasProps {
+  readonly code: string;
+  readonly suggestion: Api.Link;
+  readonly others: readonly Api.Link[];
+}
+
 /** It asks first, because the alias reveals the link to everyone who requests that code. */
-function AliasButton({ code, target }: { readonly code: string; readonly target: Api.Link }): VNode {
+function AliasButton({ code, suggestion, others }: AliasProps): VNode {
   const [isOpen, setOpen] = useState(false);
+  // A refresh of the list must not change what the user chose.
+  const [chosen, setChosen] = useState<Api.Link>();
+  const target = chosen ?? suggestion;
+  const links = [suggestion, ...others];
+  const options = links.map((one) => [one.code, `${linkName(one.code)} ${one.title ?? ''}`.trim()] as const);
+  const choose = (value: string): void => setChosen(links.find((one) => one.code === value));
   const run = async (): Promise<void> => {
     const { warnings = [] } = await addAlias(api, target, splitCode(code).path);
     showToast({ text: [`${linkName(code)} now leads to ${linkName(target.code)}`, ...warnings].join('; ') });
@@ -78,6 +92,7 @@ function AliasButton({ code, target }: { readonly code: string; readonly target:
           action={{ label: 'Add alias', run }}
           onClose={() => setOpen(false)}
         >
+          {others.length > 0 && <Select label="Link" value={target.code} options={options} onChange={choose} />}
           <p class="breakable">
             Visitors of <bdi>{linkName(code)}</bdi> will continue to <bdi>{linkName(target.code)}</bdi>, which leads to{' '}
             <bdi>{target.url}</bdi>.

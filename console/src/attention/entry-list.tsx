@@ -13,12 +13,11 @@ import type { EntryFocus } from './use-entry-focus.ts';
 
 interface ListProps {
   readonly list: Api.AttentionList;
-  /** The first entries of the list, or all of them. */
-  readonly entries: readonly Api.AttentionEntry[];
   readonly focus: EntryFocus;
 }
 
-export function EntryList({ list, entries, focus }: ListProps): VNode {
+export function EntryList({ list, focus }: ListProps): VNode {
+  const { entries } = list;
   return (
     <>
       {entries.length > 0 && (
@@ -39,9 +38,7 @@ export function EntryList({ list, entries, focus }: ListProps): VNode {
         </ul>
       )}
       {!list.complete && <small>Not all links could be examined, so entries may be missing.</small>}
-      {list.hasMore && entries.length === list.entries.length && (
-        <small>More entries appear as you fix or dismiss these.</small>
-      )}
+      {list.hasMore && <small>More entries appear as you fix or dismiss these.</small>}
     </>
   );
 }
@@ -69,11 +66,12 @@ function PageLink({ code }: { readonly code: string }): VNode {
   );
 }
 
-function Problem({ kind, link, suggestion, deadUrls }: Api.AttentionEntry): VNode {
+function Problem({ kind, link, suggestion, alternatives, deadUrls }: Api.AttentionEntry): VNode {
   if (suggestion)
     return (
       <>
         does not exist, but resembles <PageLink code={suggestion.code} />
+        {alternatives && ` and ${plural(alternatives.length, 'other link')}`}
       </>
     );
   if (link === undefined) return <>does not exist</>;

@@ -50,7 +50,7 @@ export function UnknownCodesPage({ domain }: { readonly domain: string }): VNode
             </Empty>
           ) : (
             <section class="card attention" aria-label="Unknown codes">
-              <EntryList list={list} entries={list.entries} focus={focus} />
+              <EntryList list={list} focus={focus} />
             </section>
           )
         }

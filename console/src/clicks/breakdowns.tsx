@@ -9,11 +9,11 @@ import type { Text } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
 import { filters, utmFilters } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
-import { withPeriod } from './period-picker.tsx';
 import { spanText, utcDaysOf } from './periods.ts';
 import { flagFile, iconFile } from './pictures.ts';
 import { sumOf } from './ranking.tsx';
 import type { Breakdown, RankedRow } from './ranking.tsx';
+import { linkPageHref } from './routes.ts';
 
 type Stats = Api.ClickStats;
 
@@ -75,7 +75,7 @@ export function linkBreakdown(stats: Stats, canOpen: boolean): Breakdown {
     value: code,
     label: title ?? linkName(code),
     detail: title && linkName(code),
-    href: canOpen ? withPeriod(`/links/${code}`) : undefined,
+    href: canOpen ? linkPageHref(code) : undefined,
     clicks,
   }));
   const linkClicks = coverage?.linkClicks ?? period.clicks;

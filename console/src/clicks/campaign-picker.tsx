@@ -3,7 +3,9 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { campaignName } from '../link/utm.ts';
 import { api } from '../state/api.ts';
+import { route } from '../state/route.ts';
 import { useQuery } from '../state/use-query.ts';
+import { ownerIn } from '../state/workspace.ts';
 import { errorText } from '../text/error-text.ts';
 import { FilterPicker } from '../ui/filter-picker.tsx';
 import type { Choice } from '../ui/filter-picker.tsx';
@@ -28,16 +30,17 @@ const allTime = new URLSearchParams({ days: 'all', tz: 'UTC' });
 const searchedLinksMax = 100;
 
 /**
- * Lists campaigns regardless of the period. That is a large query, so it runs only while the list is open, which is
+ * Lists the campaigns of the screen's owner, regardless of the period. That is a large query, so it runs only while the list is open, which is
  * while `text` is defined.
  */
 export function useCampaigns(text: string | undefined): Campaigns {
   const isOpen = text !== undefined;
+  const creatorId = ownerIn(route.value.params);
   const clicked = useQuery(String(isOpen), async (options) =>
-    isOpen ? api.getClicks({ ...periodOf(allTime, Date.now()), currentLinks: true }, options) : undefined,
+    isOpen ? api.getClicks({ ...periodOf(allTime, Date.now()), creatorId, currentLinks: true }, options) : undefined,
   );
   const found = useQuery(`${isOpen} ${text}`, async (options) =>
-    isOpen ? api.searchLinks({ q: `utm_campaign ${text}`, limit: searchedLinksMax }, options) : undefined,
+    isOpen ? api.searchLinks({ q: `utm_campaign ${text}`, creatorId, limit: searchedLinksMax }, options) : undefined,
   );
   // Showing the faster response first would move the choices under the pointer.
   if (clicked.isLoading) return { choices: [], isLoading: true, note: 'Loading…' };

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists campaigns, and builds the route that compares them.
 import type { Api } from '@shortlink/client';
 import { campaignName, utmValuesOf } from '../link/utm.ts';
 
@@ -13,11 +12,4 @@ export function campaignChoices(clicked: readonly Api.ClickShare[], links: reado
   return [...names]
     .filter((name) => !remainders.has(name))
     .map((name) => ({ value: name, text: name, count: counts.get(name) }));
-}
-
-/** Campaigns rarely run at the same time, so their comparison opens on all time, aligned at their launches. */
-export function comparisonHref(campaigns: readonly string[], timeZone: string | null): string {
-  const params = new URLSearchParams({ days: 'all', align: 'first', ...(timeZone && { tz: timeZone }) });
-  for (const name of campaigns) params.append('compareCampaign', name);
-  return `#/overview?${params}`;
 }

@@ -2,10 +2,11 @@
 import type { Api } from '@shortlink/client';
 import { expect, test } from 'vitest';
 import { alignedPoints, axisMax, chartPoints, commonSpan, launchIndex } from './chart-points.ts';
+import { launchOf } from './launch.ts';
 
 const dayMs = 86_400_000;
 const days = (counts: readonly number[]) => ({
-  period: { interval: 'day' } as Api.ClickPeriod,
+  period: { interval: 'day', from: new Date(0).toISOString() } as Api.ClickPeriod,
   series: counts.map((clicks, i) => ({ start: new Date(i * dayMs).toISOString(), clicks })),
 });
 
@@ -27,9 +28,7 @@ test('the axis maximum is rounded up to a multiple of four', () => {
 });
 
 function aligned(...all: readonly (readonly number[])[]) {
-  const series = all.map((counts) =>
-    counts.map((clicks, i) => ({ start: new Date(i * 86_400_000).toISOString(), clicks })),
-  );
+  const series = all.map((counts) => launchOf(days(counts), null).stats.series);
   return alignedPoints(series, 'day', Infinity).map(({ points }) => points.map(({ clicks }) => clicks));
 }
 
@@ -63,6 +62,17 @@ test.each([
 test('a running campaign is compared over the days that it has had, without proof scans or future days', () => {
   const finished = [1, 0, 50, 40, 30, 20, 0, 0, 0, 0];
   const running = [0, 0, 0, 0, 1, 0, 60, 45, 0, 0];
-  const all = [finished, running, repeated(10, 0)].map((counts) => days(counts).series);
+  const all = [finished, running, repeated(10, 0)].map((counts) => launchOf(days(counts), null).stats.series);
   expect(commonSpan(all, 7 * dayMs)).toEqual({ length: 2, clicks: [90, 105, 0] });
+});
+
+test.each([
+  [null, '1970-01-04', true, 2],
+  ['1970-01-02', '1970-01-02', false, 4],
+  ['1970-01-06', '1970-01-04', true, 2],
+  ['1969-12-31', '1970-01-04', true, 2],
+  ['soon', '1970-01-04', true, 2],
+])('with the correction %s, the launch is on %s', (correction, date, isEstimate, length) => {
+  const launch = launchOf(days([1, 0, 2, 400, 90]), correction);
+  expect(launch).toMatchObject({ date, isEstimate, stats: { series: { length } } });
 });

@@ -44,7 +44,7 @@ export function chartPoints(
 }
 
 /**
- * Returns the index of the interval in which a campaign was launched, or -1 without clicks. Proof scans precede it: they
+ * Estimates the index of the interval in which a campaign was launched, or -1 without clicks. Proof scans precede it: they
  * are few compared with both the busiest interval and the total. A link with steady clicks starts at its first one.
  */
 export function launchIndex(series: Series): number {
@@ -57,9 +57,9 @@ export function launchIndex(series: Series): number {
   });
 }
 
-/** Starts each series at its launch, and ends all of them after the latest click of any. */
+/** Takes series that start at their launches, and ends all of them after the latest click of any. */
 export function alignedSeries(all: readonly Series[], nowMs: number): readonly Series[] {
-  const started = all.map((series) => begun(series, nowMs).slice(Math.max(0, launchIndex(series))));
+  const started = all.map((series) => begun(series, nowMs));
   const length = Math.max(1, ...started.map((series) => series.findLastIndex(hasClicks) + 1));
   return started.map((series) => series.slice(0, length));
 }

@@ -60,7 +60,7 @@ function chartOf(series: readonly ChartSeries[], isAligned: boolean) {
 
 interface ChartProps {
   readonly series: readonly ChartSeries[];
-  /** Starts each series at its launch. */
+  /** Set if each series starts at its launch. */
   readonly isAligned?: boolean;
 }
 

@@ -1,53 +1,64 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { VNode } from 'preact';
+import type { Api } from '@shortlink/client';
+import type { ComponentChildren, VNode } from 'preact';
 import { route, setParam } from '../state/route.ts';
 import { plural } from '../text/format.ts';
-import { locale } from '../text/language.ts';
 import { Button } from '../ui/button.tsx';
+import { DateInput } from '../ui/date-input.tsx';
 import { Table } from '../ui/layout.tsx';
-import { commonSpan, launchIndex } from './chart-points.ts';
-import { subjectKinds } from './compared.ts';
+import { commonSpan } from './chart-points.ts';
+import { plottedOf, subjectKinds } from './compared.ts';
 import type { Row, Subject } from './compared.ts';
 import { Change } from './figures.tsx';
 import { sourceLabel } from './filters.ts';
-import { withPeriod } from './period-picker.tsx';
+import { launchParam } from './launch.ts';
+import type { Launch } from './launch.ts';
+import { presetOf } from './periods.ts';
 import { countText } from './ranking.tsx';
+import { linkPageHref, overviewHref } from './routes.ts';
 
-type Columns = Readonly<Record<string, (row: Row) => string>>;
+type Columns = Readonly<Record<string, (row: Row) => ComponentChildren>>;
 
 export function removeSubjects(subjects: readonly Subject[]): void {
-  for (const { param, value } of subjects)
+  for (const { param, value, id } of subjects) {
+    setParam(launchParam(id));
     setParam(param, ...route.value.params.getAll(param).filter((other) => other !== value));
+  }
 }
 
 function hrefOf({ param, value }: Row): string {
-  if (param === 'compare') return withPeriod(`/links/${value}`);
-  return withPeriod('/overview', [[subjectKinds[param].selector, value]]);
+  return param === 'compare' ? linkPageHref(value) : overviewHref([[subjectKinds[param].selector, value]]);
 }
 
-function count({ stats }: Row, clicks: number): string {
-  return countText(clicks, stats.caveats?.includes('linksOmitted'));
+function count({ caveats }: Api.ClickStats, clicks: number): string {
+  return countText(clicks, caveats?.includes('linksOmitted'));
 }
 
-function launchText({ stats: { series, period } }: Row): string {
-  const launch = series[launchIndex(series)];
-  if (launch === undefined) return '–';
-  return new Date(launch.start).toLocaleDateString(locale(), {
-    dateStyle: 'medium',
-    timeZone: period.timeZone ?? 'UTC',
-  });
+function LaunchField({ id, launch }: { readonly id: string; readonly launch: Launch }): VNode {
+  const { date = '', isEstimate, range } = launch;
+  const correct = (...value: readonly string[]): void => setParam(launchParam(id), ...value);
+  return (
+    <div class="launch">
+      <DateInput label={`Launch of ${id}`} value={date} {...range} onChange={correct} />
+      {isEstimate ? (
+        date !== '' && <span class="badge warn">Estimate</span>
+      ) : (
+        <Button variant="quiet" icon="undo" label={`Estimate the launch of ${id}`} onClick={() => correct()} />
+      )}
+    </div>
+  );
 }
 
 /** Compares every subject over the time that the latest one has had. */
 function launchColumns(rows: readonly Row[]): Columns {
   const { length, clicks } = commonSpan(
-    rows.map(({ stats }) => stats.series),
+    rows.map((row) => plottedOf(row).series),
     Date.now(),
   );
-  const unit = rows[0]?.stats.period.interval ?? 'day';
   return {
-    Launch: launchText,
-    [`First ${length === 1 ? unit : plural(length, unit)}`]: (row) => count(row, clicks[rows.indexOf(row)] ?? 0),
+    Launch: ({ id, launch }) => launch && <LaunchField id={id} launch={launch} />,
+    [`First ${length === 1 ? 'day' : plural(length, 'day')}`]: (row) =>
+      count(plottedOf(row), clicks[rows.indexOf(row)] ?? 0),
   };
 }
 
@@ -58,6 +69,7 @@ export function ComparedTable({
   readonly rows: readonly Row[];
   readonly isAligned: boolean;
 }): VNode {
+  const periodHeading = presetOf(route.value.params) === 'all' ? 'Whole period' : 'Selected period';
   return (
     <Table
       rows={rows}
@@ -68,9 +80,9 @@ export function ComparedTable({
           </a>
         ),
         ...(isAligned && launchColumns(rows)),
-        [isAligned ? 'Whole period' : 'Clicks']: (row) => (
+        [isAligned ? periodHeading : 'Clicks']: (row) => (
           <span>
-            {count(row, row.stats.period.clicks)} <Change stats={row.stats} />
+            {count(row.stats, row.stats.period.clicks)} <Change stats={row.stats} />
           </span>
         ),
         'QR scans': ({ stats }) => countText(stats.period.scans ?? 0),
@@ -78,7 +90,7 @@ export function ComparedTable({
         ...(!isAligned && {
           // The links of a campaign may have served others, whose clicks their totals include.
           'All time': (row: Row) =>
-            row.stats.caveats?.includes('totalsUnfiltered') ? '–' : count(row, row.stats.total),
+            row.stats.caveats?.includes('totalsUnfiltered') ? '–' : count(row.stats, row.stats.total),
         }),
         Actions: (row) => (
           <Button

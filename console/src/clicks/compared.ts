@@ -3,6 +3,9 @@
 import type { Api } from '@shortlink/client';
 import { linkName } from '../text/link-name.ts';
 import { alignedSeries } from './chart-points.ts';
+import { chosenIn, commonFilters } from './filters.ts';
+import type { Chosen } from './filters.ts';
+import type { Launch } from './launch.ts';
 import { dateIn } from './time-zone.ts';
 
 export const comparedMax = 5;
@@ -24,7 +27,10 @@ export interface Subject {
 
 export interface Row extends Subject {
   readonly label: string;
+  /** Of the selected period. */
   readonly stats: Api.ClickStats;
+  /** Set if the comparison is aligned at the launches. */
+  readonly launch: Launch | undefined;
 }
 
 export function comparedIn(params: URLSearchParams): readonly Subject[] {
@@ -33,6 +39,25 @@ export function comparedIn(params: URLSearchParams): readonly Subject[] {
       [...new Set(params.getAll(param))].map((value) => ({ param, value, id: subjectKinds[param].nameOf(value) })),
     )
     .slice(0, comparedMax);
+}
+
+/** Returns the filters that apply to every subject. Campaigns or tags that are compared take the place of that filter. */
+export function comparisonFilters(params: URLSearchParams): Chosen {
+  const selectors = new Set<string>(comparedIn(params).map(({ param }) => subjectKinds[param].selector));
+  return chosenIn(
+    params,
+    commonFilters.filter((name) => !selectors.has(name)),
+  );
+}
+
+/** Returns the statistics that the chart draws. */
+export function plottedOf({ stats, launch }: Row): Api.ClickStats {
+  return launch?.stats ?? stats;
+}
+
+function headingOf({ id, label, launch }: Row): string {
+  const name = label === id ? id : `${label} (${id})`;
+  return launch?.date === undefined ? name : `${name} from ${launch.date}${launch.isEstimate ? ' (estimated)' : ''}`;
 }
 
 /** Returns the names that lead in any of the breakdowns, with their clicks in each. The most clicked comes first. */
@@ -46,19 +71,18 @@ export function sideBySide(
 }
 
 /** Returns the headings, and one line per hour or day, with one column per subject. */
-export function csvCells(
-  rows: readonly Row[],
-  isAligned: boolean,
-): readonly (readonly (string | number | undefined)[])[] {
-  const { series = [], period } = rows[0]?.stats ?? {};
-  const { interval = 'day', timeZone = 'UTC' } = period ?? {};
-  const headings = rows.map(({ id, label }) => (label === id ? id : `${label} (${id})`));
-  const all = rows.map(({ stats }) => stats.series);
+export function csvCells(rows: readonly Row[]): readonly (readonly (string | number | undefined)[])[] {
+  const isAligned = rows[0]?.launch !== undefined;
+  const plotted = rows.map(plottedOf);
+  const { interval = 'day', timeZone = 'UTC' } = plotted[0]?.period ?? {};
+  const all = plotted.map(({ series }) => series);
   const columns = isAligned ? alignedSeries(all, Date.now()) : all;
   const clock = new Intl.DateTimeFormat('en', { timeZone, timeStyle: 'short', hourCycle: 'h23' });
   const timeOf = (ms: number): string => dateIn(timeZone, ms) + (interval === 'hour' ? ` ${clock.format(ms)}` : '');
-  const lines = series
-    .slice(0, Math.max(...columns.map(({ length }) => length)))
-    .map(({ start }, i) => [isAligned ? i + 1 : timeOf(Date.parse(start)), ...columns.map((one) => one[i]?.clicks)]);
-  return [[`${interval}${isAligned ? ' from the launch' : ''} (${timeZone})`, ...headings], ...lines];
+  const [longest = []] = columns.toSorted((a, b) => b.length - a.length);
+  const lines = longest.map(({ start }, i) => [
+    isAligned ? i + 1 : timeOf(Date.parse(start)),
+    ...columns.map((one) => one[i]?.clicks),
+  ]);
+  return [[`${interval}${isAligned ? ' from the launch' : ''} (${timeZone})`, ...rows.map(headingOf)], ...lines];
 }

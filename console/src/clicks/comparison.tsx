@@ -5,6 +5,7 @@ import type { VNode } from 'preact';
 import { api, hasStatus } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { saveCsvFile } from '../state/save-file.ts';
+import { ownerIn } from '../state/workspace.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { PageHeader } from '../ui/layout.tsx';
@@ -15,10 +16,16 @@ import { Footnotes, Warnings } from './caveats.tsx';
 import { ClickChart } from './click-chart.tsx';
 import { ComparedSources } from './compared-sources.tsx';
 import { ComparedTable, removeSubjects } from './compared-table.tsx';
-import { comparedMax, csvCells, subjectKinds } from './compared.ts';
+import { comparedMax, comparisonFilters, csvCells, plottedOf, subjectKinds } from './compared.ts';
 import type { Row, Subject } from './compared.ts';
-import { PeriodPicker, withPeriod, ZonePicker } from './period-picker.tsx';
-import { beyondAllTime, spanText, withoutIdleDays } from './periods.ts';
+import { useCoveredLinks } from './covered-links.ts';
+import { FilterChips } from './filter-chips.tsx';
+import { chosenIn, queryOf, utmFilters } from './filters.ts';
+import type { Chosen } from './filters.ts';
+import { launchOf, launchParam } from './launch.ts';
+import { PeriodPicker, ZonePicker } from './period-picker.tsx';
+import { beyondAllTime, periodOf, presetOf, spanText, withoutIdleDays } from './periods.ts';
+import { linkPageFilters, overviewHref } from './routes.ts';
 import { ShareComparison } from './share-comparison.tsx';
 import { SubjectPicker } from './subject-picker.tsx';
 import { useClicks } from './use-clicks.ts';
@@ -28,14 +35,43 @@ const alignments = [
   ['first', 'From launch'],
 ] as const;
 
-function isAligned(): boolean {
-  return route.value.params.has('align', 'first');
-}
+/** `allTime` is set if the comparison is aligned. A launch does not depend on the selected period. */
+type LoadedRow = Omit<Row, 'launch'> & { readonly allTime: Api.ClickStats | undefined };
 
-/** A shorter period could begin after a launch. */
-function align(value: string): void {
-  if (value !== '') setParam('days', 'all');
-  setParam('align', value);
+function useRows(compared: readonly Subject[], chosen: Chosen) {
+  const { params } = route.value;
+  const filters = { ...queryOf(chosen), creatorId: ownerIn(params) };
+  const isAligned = params.has('align', 'first');
+  return useClicks([compared, filters, isAligned], async (period, options) => {
+    const allDays = periodOf(new URLSearchParams({ days: 'all', tz: period.timeZone }), Date.now());
+    const load = async (subject: Subject): Promise<LoadedRow> => {
+      const { param, value, id } = subject;
+      // The selectors of links only limit which links can be added.
+      const selection =
+        param === 'compare'
+          ? { ...queryOf(chosenIn(params, linkPageFilters)), code: value }
+          : { ...filters, [subjectKinds[param].selector]: value };
+      const [stats, allTime, history] = await Promise.all([
+        api.getClicks({ ...period, ...selection }, options),
+        isAligned && presetOf(params) !== 'all' ? api.getClicks({ ...allDays, ...selection }, options) : undefined,
+        // Unlike the link itself, its history is readable after its expiry.
+        param === 'compare' ? api.linkHistory({ code: value }, options) : undefined,
+      ]);
+      const label = history?.versions[0]?.link.title ?? id;
+      return { ...subject, label, stats, allTime: isAligned ? (allTime ?? stats) : undefined };
+    };
+    const rows = (await Promise.all(compared.map(async (one) => load(one).catch(ignoreMissing)))).flat();
+    const all = rows.map(({ stats }) => stats);
+    return {
+      rows: rows.map((row) => ({
+        ...row,
+        // The links of a campaign's channels have the same title.
+        label: rows.some((other) => other !== row && other.label === row.label) ? row.id : row.label,
+        stats: withoutIdleDays(params, row.stats, all),
+      })),
+      missing: compared.filter((one) => !rows.some(({ id }) => id === one.id)),
+    };
+  });
 }
 
 /** The clicks of up to five campaigns, links or tags in one chart. */
@@ -46,44 +82,45 @@ export function Comparison({
   readonly compared: readonly Subject[];
   readonly tags: readonly string[];
 }): VNode {
-  const query = useClicks(compared, async (period, options) => {
-    const load = async (subject: Subject): Promise<Row> => {
-      const { param, value, id } = subject;
-      const [stats, history] = await Promise.all([
-        api.getClicks({ ...period, [subjectKinds[param].selector]: value }, options),
-        // Unlike the link itself, its history is readable after its expiry.
-        param === 'compare' ? api.linkHistory({ code: value }, options) : undefined,
-      ]);
-      return { ...subject, label: history?.versions[0]?.link.title ?? id, stats };
-    };
-    const rows = (await Promise.all(compared.map(async (one) => load(one).catch(ignoreMissing)))).flat();
-    const all = rows.map(({ stats }) => stats);
-    return {
-      rows: rows.map((row) => ({ ...row, stats: withoutIdleDays(route.value.params, row.stats, all) })),
-      missing: compared.filter((one) => !rows.some(({ id }) => id === one.id)),
-    };
-  });
+  const { params } = route.value;
+  const chosen = comparisonFilters(params);
+  const query = useRows(compared, chosen);
+  const rows = (query.data?.rows ?? []).map(({ allTime, ...row }) => ({
+    ...row,
+    launch: allTime && launchOf(allTime, params.get(launchParam(row.id))),
+  }));
+  const links = useCoveredLinks(ownerIn(params), (chosen.tag ?? chosen.domain) !== undefined);
+  const subtitle = compared.every(({ param }) => param === 'compare')
+    ? `Clicks on up to ${comparedMax} campaigns, links or tags`
+    : `Campaigns and tags cover ${links}`;
   return (
     <>
-      <a class="back" href={withPeriod('/overview')}>
+      <a class="back" href={overviewHref()}>
         <Icon name="back" />
         Analytics
       </a>
-      <PageHeader title="Comparison" subtitle={`Clicks on up to ${comparedMax} campaigns, links or tags`}>
-        <ShareComparison rows={query.data?.rows ?? []} />
-        <ExportMenu rows={query.data?.rows ?? []} />
+      <PageHeader title="Comparison" subtitle={subtitle}>
+        <ShareComparison rows={rows} chosen={chosen} />
+        <ExportMenu rows={rows} />
       </PageHeader>
       <div class="click-toolbar">
         <PeriodPicker />
-        <ToolbarSelect label="Alignment" value={isAligned() ? 'first' : ''} options={alignments} onChange={align} />
-        {compared.length < comparedMax && <SubjectPicker tags={tags} />}
+        <ToolbarSelect
+          label="Alignment"
+          value={params.has('align', 'first') ? 'first' : ''}
+          options={alignments}
+          onChange={(value) => setParam('align', value)}
+        />
+        {compared.length < comparedMax && <SubjectPicker tags={tags} chosen={chosen} />}
       </div>
+      <FilterChips chosen={chosen} />
       <Loaded query={query} subject="the statistics">
-        {({ rows, missing }) => (
+        {({ missing }) => (
           <div class="statistics stack" aria-busy={query.isLoading}>
             {missing.length > 0 && (
               <Notice tone="warn" action={<Button onClick={() => removeSubjects(missing)}>Remove</Button>}>
-                Deleted or not found: {missing.map(({ id }) => id).join(', ')}
+                Deleted or not found{utmFilters.some((name) => name in chosen) && ' with these UTM values'}:{' '}
+                {missing.map(({ id }) => id).join(', ')}
               </Notice>
             )}
             <Compared rows={rows} />
@@ -98,7 +135,7 @@ function ExportMenu({ rows }: { readonly rows: readonly Row[] }): VNode {
   const saveCsv = (): void =>
     saveCsvFile(
       'comparison.csv',
-      csvCells(rows, isAligned()).map((cells) => csvLine(cells)),
+      csvCells(rows).map((cells) => csvLine(cells)),
     );
   return (
     <Menu
@@ -118,7 +155,8 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
   const [first] = rows;
   if (first === undefined) return null;
   const { period } = first.stats;
-  const caveats = rows.flatMap(({ stats }) => stats.caveats ?? []);
+  const isAligned = first.launch !== undefined;
+  const caveats = rows.flatMap((row) => [row.stats, plottedOf(row)]).flatMap((stats) => stats.caveats ?? []);
   // The notes cover all rows, so they give no counts of excluded links.
   const { coverage: _, ...rest } = first.stats;
   const all = { ...rest, caveats: [...new Set(caveats)], partial: rows.some(({ stats }) => stats.partial) };
@@ -130,10 +168,10 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
     <>
       <Warnings stats={all} />
       <section class="card click-summary" aria-label="Clicks">
-        <h2>{spanText(period, period.timeZone)}</h2>
-        <ClickChart series={rows} isAligned={isAligned()} />
-        <ComparedTable rows={rows} isAligned={isAligned()} />
-        {isAligned() && <small>{launchNote(period)}</small>}
+        <h2>{isAligned ? 'From the launch' : spanText(period, period.timeZone)}</h2>
+        <ClickChart series={rows.map((row) => ({ label: row.label, stats: plottedOf(row) }))} isAligned={isAligned} />
+        <ComparedTable rows={rows} isAligned={isAligned} />
+        {isAligned && <small>{launchNote(period)}</small>}
         <footer>
           <Footnotes caveats={all.caveats} excluded={['bot visits', 'link previews', 'deleted links', ...older]} />
           <ZonePicker zone={period.timeZone} />
@@ -147,9 +185,9 @@ function Compared({ rows }: { readonly rows: readonly Row[] }): VNode | null {
   );
 }
 
-function launchNote({ interval, to }: Api.ClickPeriod): string {
-  const note = 'QR scans and sources cover the whole period, which includes any proof scans before a launch.';
-  return Date.parse(to) > Date.now() ? `${note} The current ${interval} is not over yet.` : note;
+function launchNote(period: Api.ClickPeriod): string {
+  const days = spanText(period, period.timeZone);
+  return `A launch is estimated from the clicks until you enter its date. The period’s clicks, QR scans and sources cover ${days}, also before a launch. The current day is not over yet.`;
 }
 
 function ignoreMissing(error: unknown): [] {

@@ -78,6 +78,8 @@ export const visitFilters = ['source', 'referrer', 'country', 'device', 'os', 'b
 export const utmFilters = ['utmSource', 'utmMedium', 'utmCampaign'] as const;
 /** The API accepts either these or a link. */
 const linkSelectors: readonly FilterName[] = ['tag', 'creator', 'domain'];
+/** The filters of Analytics that a comparison also has. */
+export const commonFilters: readonly FilterName[] = [...linkSelectors, ...utmFilters, ...visitFilters];
 
 /** Returns those of a screen's filters that the route sets. */
 export function chosenIn(params: URLSearchParams, names: readonly FilterName[]): Chosen {

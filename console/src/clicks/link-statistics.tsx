@@ -8,7 +8,8 @@ import { useStore } from '../state/store.ts';
 import { destinationBreakdown } from './breakdowns.tsx';
 import { EndTestButton } from './end-test.tsx';
 import { ExportMenu } from './export-menu.tsx';
-import { chosenIn, queryOf, visitFilters } from './filters.ts';
+import { chosenIn, queryOf } from './filters.ts';
+import { linkPageFilters } from './routes.ts';
 import { ShareButton } from './share-dialog.tsx';
 import { Statistics, visitCards } from './statistics.tsx';
 import { useTestBreakdown } from './test-breakdown.ts';
@@ -16,7 +17,7 @@ import { useClicks } from './use-clicks.ts';
 
 /** The statistics of one link, with its clicks per destination if it has had several. */
 export function LinkStatistics({ link, canEdit }: { readonly link: Api.Link; readonly canEdit: boolean }): VNode {
-  const chosen = chosenIn(useStore(route).params, [...visitFilters, 'rule', 'destination']);
+  const chosen = chosenIn(useStore(route).params, [...linkPageFilters, 'rule', 'destination']);
   const selection = { ...queryOf(chosen), code: link.code };
   const query = useClicks(selection, async (period, options) => api.getClicks({ ...period, ...selection }, options));
   const test = useTestBreakdown(link, chosen);

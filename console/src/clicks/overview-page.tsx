@@ -9,6 +9,7 @@ import { route } from '../state/route.ts';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
+import { ownerIn, workspaceOwner } from '../state/workspace.ts';
 import { OtherOwnersHint } from '../teams/switch-offers.tsx';
 import { readableHostOf } from '../text/primary-hosts.ts';
 import { PageHeader } from '../ui/layout.tsx';
@@ -17,46 +18,52 @@ import { Notice } from '../ui/states.tsx';
 import type { BreakdownCard } from './breakdown-cards.tsx';
 import { linkBreakdown, tagBreakdown, utmBreakdowns } from './breakdowns.tsx';
 import { CampaignPicker } from './campaign-picker.tsx';
-import { comparisonHref } from './campaigns.ts';
 import { comparedIn, comparedMax } from './compared.ts';
 import { Comparison } from './comparison.tsx';
+import { useCoveredLinks } from './covered-links.ts';
 import { ExportMenu } from './export-menu.tsx';
-import { chosenIn, hrefWith, queryOf, utmFilters, visitFilters } from './filters.ts';
+import { chosenIn, commonFilters, hrefWith, queryOf, utmFilters } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
-import { withPeriod } from './period-picker.tsx';
+import { campaignComparisonHref, overviewHref } from './routes.ts';
 import { ShareButton } from './share-dialog.tsx';
 import { sampleTag, Statistics, topLinksMax, visitCards } from './statistics.tsx';
 import { useClicks } from './use-clicks.ts';
 
 const choicesMax = 1000;
 
-/** Clicks across all links or a selection of them, or a comparison. */
-export function OverviewPage({ user }: { readonly user: Api.Session }): VNode {
-  const compared = comparedIn(useStore(route).params);
-  const tags = useQuery('tags', async (options) => api.listTags({ limit: choicesMax }, options)).data?.tags ?? [];
-  const names = tags.map(({ tag }) => tag).toSorted();
-  return compared.length > 0 ? <Comparison compared={compared} tags={names} /> : <Overview user={user} tags={names} />;
+/** Clicks across the links of the workspace or a selection of them, or a comparison. */
+export function OverviewPage(): VNode {
+  const { params } = useStore(route);
+  const compared = comparedIn(params);
+  const creatorId = ownerIn(params);
+  const { data } = useQuery(`tags ${creatorId}`, async (options) =>
+    api.listTags({ creatorId, limit: choicesMax }, options),
+  );
+  const tags = data?.tags.map(({ tag }) => tag).toSorted() ?? [];
+  return compared.length > 0 ? <Comparison compared={compared} tags={tags} /> : <Overview tags={tags} />;
 }
 
-function Overview({ user, tags }: { readonly user: Api.Session; readonly tags: readonly string[] }): VNode {
-  const chosen = chosenIn(useStore(route).params, ['link', 'tag', 'creator', 'domain', ...utmFilters, ...visitFilters]);
-  const selection = queryOf(chosen);
-  const { link, tag, creator } = chosen;
-  const isOfLinks = (['link', 'tag', 'domain', ...utmFilters] as const).some((name) => name in chosen);
+function Overview({ tags }: { readonly tags: readonly string[] }): VNode {
+  const { params } = useStore(route);
+  const chosen = chosenIn(params, ['link', ...commonFilters]);
+  const { link, tag } = chosen;
+  const creatorId = link === undefined ? ownerIn(params) : undefined;
+  const selection = { ...queryOf(chosen), creatorId };
   const query = useClicks(selection, async (period, options) =>
     api.getClicks({ ...period, ...selection, top: topLinksMax }, options),
   );
-  const links = isOfLinks || creator ? 'the matching links' : user.role === 'member' ? 'your links' : 'all links';
+  const isOfLinks = (['link', 'tag', 'domain', ...utmFilters] as const).some((name) => name in chosen);
+  const links = useCoveredLinks(creatorId, isOfLinks);
   const utmCampaign = chosen.utmCampaign === 'none' ? undefined : chosen.utmCampaign;
-  const subject = link === undefined ? { tag, utmCampaign, creatorId: creator } : { code: link };
+  const subject = link === undefined ? { tag, utmCampaign, creatorId } : { code: link };
   return (
     <>
       <PageHeader title="Analytics" subtitle={`Clicks on ${links}`}>
-        {utmCampaign !== undefined && (
+        {utmCampaign !== undefined && link === undefined && (
           <CampaignPicker
             label="Compare"
             compared={[utmCampaign]}
-            onChoose={(other) => location.assign(comparisonHref([utmCampaign, other], route.value.params.get('tz')))}
+            onChoose={(other) => location.assign(campaignComparisonHref([utmCampaign, other]))}
           />
         )}
         {canEdit() && <ShareButton subject={subject} />}
@@ -82,13 +89,7 @@ function cardsOf(stats: Api.ClickStats, chosen: Chosen): readonly BreakdownCard[
   const { link, tag } = chosen;
   const comparison = (name: string, label: string, values: readonly string[] = []): VNode | false =>
     values.length > 1 && (
-      <a
-        class="text-link"
-        href={withPeriod(
-          '/overview',
-          values.slice(0, comparedMax).map((one) => [name, one]),
-        )}
-      >
+      <a class="text-link" href={overviewHref(values.slice(0, comparedMax).map((one) => [name, one]))}>
         {label}
       </a>
     );
@@ -149,7 +150,7 @@ function Selectors({ chosen, tags }: { readonly chosen: Chosen; readonly tags: r
         }
       />
       {select('tag', 'tag', tags, String)}
-      {select('creator', 'owner', creators.length > 1 ? owners : [], nameOf)}
+      {workspaceOwner() === undefined && select('creator', 'owner', creators.length > 1 ? owners : [], nameOf)}
       {select('domain', 'domain', domains.length > 1 ? domains : [], (name) =>
         name === defaultDomain ? 'Default domain' : readableHostOf(name),
       )}

@@ -4,6 +4,7 @@ import type { VNode } from 'preact';
 import { route, setParam } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { t } from '../text/language.ts';
+import { DateInput } from '../ui/date-input.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
 import {
   addDays,
@@ -57,17 +58,12 @@ export function PeriodPicker(): VNode {
     setParam(name, date);
   };
   const dateInput = (name: 'from' | 'to', label: string): VNode => (
-    <input
-      type="date"
-      aria-label={label}
+    <DateInput
+      label={label}
+      value={period[name]}
       min="1970-01-01"
       max="2999-12-31"
-      // Setting the value of the focused field would interrupt typing.
-      ref={(input) => {
-        if (input && input !== document.activeElement) input.value = period[name];
-      }}
-      // A date is reported at every digit of its year, so the ones that are still being typed are skipped.
-      onChange={({ currentTarget: { value, validity } }) => value !== '' && validity.valid && setDate(name, value)}
+      onChange={(date) => setDate(name, date)}
     />
   );
   const setWeek = (week: string): void => {

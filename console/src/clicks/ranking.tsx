@@ -95,8 +95,8 @@ function Row(props: RankedRow & { readonly filter: FilterName; readonly total: n
     <>
       {picture}
       {destination === undefined ? (
-        <span class="grow truncate" title={[label, detail].join(' ').trim()}>
-          <bdi>{label}</bdi> {detail && <bdi class="muted">{detail}</bdi>}
+        <span class="grow ranked-name" title={[label, detail].join(' ').trim()}>
+          <bdi class={detail && 'truncate'}>{label}</bdi> {detail && <bdi class="muted">{detail}</bdi>}
         </span>
       ) : (
         <span class="grow ranked-destination">

@@ -4,12 +4,14 @@ import { useState } from 'preact/hooks';
 import { api } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { useQuery } from '../state/use-query.ts';
+import { ownerIn } from '../state/workspace.ts';
 import { FilterPicker, matching } from '../ui/filter-picker.tsx';
 import type { Choice } from '../ui/filter-picker.tsx';
 import { reportFailure } from '../ui/toasts.ts';
 import { useCampaigns } from './campaign-picker.tsx';
 import { subjectKinds } from './compared.ts';
 import type { Subject } from './compared.ts';
+import type { Chosen } from './filters.ts';
 
 const choicesPerKind = 10;
 
@@ -21,18 +23,20 @@ function isCompared(param: Subject['param'], value: string): boolean {
   return route.value.params.has(param, value);
 }
 
-/** Adds a campaign, a tag or a link to the comparison. */
-export function SubjectPicker({ tags }: { readonly tags: readonly string[] }): VNode {
+/** Adds a campaign, a tag or a link to the comparison. It offers no campaigns or tags while one is a filter. */
+export function SubjectPicker({ tags, chosen }: { readonly tags: readonly string[]; readonly chosen: Chosen }): VNode {
   const [text, setText] = useState<string>();
   const campaigns = useCampaigns(text);
+  const { tag, domain } = chosen;
+  const filter = { creatorId: ownerIn(route.value.params), tag: tag === undefined ? [] : [tag], domain };
   const search = async (q: string, options = {}) =>
-    (await api.searchLinks({ q, limit: choicesPerKind }, options)).links;
+    (await api.searchLinks({ ...filter, q, limit: choicesPerKind }, options)).links;
   const { data: links = [] } = useQuery(JSON.stringify([text]), async (options) =>
     text === undefined ? [] : search(text, options),
   );
   const choicesOf = (param: Subject['param'], all: readonly Choice[]) => {
     const choices = all
-      .filter(({ value }) => !isCompared(param, value))
+      .filter(({ value }) => !isCompared(param, value) && !(subjectKinds[param].selector in chosen))
       .map((one) => ({
         ...one,
         value: `${param}=${one.value}`,

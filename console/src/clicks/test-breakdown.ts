@@ -33,10 +33,14 @@ export function useTestBreakdown(link: Api.Link, chosen: Chosen): Breakdown | un
     if (variants.length === 0) return undefined;
     const { atMs, kind } = await loadStart(link, options);
     const testStart = new Date(atMs).toISOString();
-    // The next quarter hour can be tomorrow, and a period cannot start in the future.
+    const split = variants.map(({ share }) => share).join('/');
+    if (kind === 'nextQuarter' && atMs > Date.now()) {
+      const emptyText = `Results start at ${formatTime(testStart)}. Visitors already get the ${split} split, but until then, their clicks cannot be told from those of the previous one.`;
+      return { ...card, rows: [], emptyText };
+    }
+    // The viewer's clock may be ahead of the cluster's, and a period cannot start in the future.
     const from = new Date(atMs - dayMs).toISOString().slice(0, 10);
     const stats = await api.getClicks({ ...selection, from, testStart }, options);
-    const split = variants.map(({ share }) => share).join('/');
     const note =
       `Counted from ${formatTime(testStart)}, ${startTexts[kind]}. Clicks only reflect the ${split} split. ` +
       'To find the winner, compare conversions in your site’s analytics.';

@@ -151,7 +151,7 @@ function LinkCount({ name }: { readonly name: string }): VNode {
   const { data } = useQuery(name, async (options) => countLinks(name, options));
   if (data === undefined) return <span class="muted">–</span>;
   return (
-    <a class="text-link" href={`#/?domain=${name}`}>
+    <a class="text-link" href={`#/?domain=${name}&creator=`}>
       {plural(data, 'link')}
     </a>
   );

@@ -19,7 +19,7 @@ export function JobPanel(): VNode {
     <section class="jobs" aria-label="Background work">
       {all
         .filter(([, job]) => job.path !== path)
-        .map(([id, { text, progress, isError, actions }]) => (
+        .map(([id, { text, details = [], progress, isError, actions }]) => (
           <div key={id} class="job">
             {progress === undefined && <Icon name={isError ? 'alert' : 'check'} />}
             <div class="grow">
@@ -28,6 +28,13 @@ export function JobPanel(): VNode {
               </p>
               {progress !== undefined && <progress aria-label={text} value={progress} />}
             </div>
+            {details.length > 0 && (
+              <ul class="job-details breakable" aria-label="Problems" tabIndex={0}>
+                {details.map((line, i) => (
+                  <li key={i}>{line}</li>
+                ))}
+              </ul>
+            )}
             {actions.map(([label, run]) => (
               <Button key={label} onClick={run}>
                 {label}

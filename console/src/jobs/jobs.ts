@@ -6,6 +6,8 @@ import { Store } from '../state/store.ts';
 
 export interface Job {
   readonly text: string;
+  /** One line for each link that had a problem. */
+  readonly details?: readonly string[];
   /** From 0 to 1 while the job runs. A finished job stays until it is dismissed. */
   readonly progress?: number | undefined;
   readonly isError?: boolean;

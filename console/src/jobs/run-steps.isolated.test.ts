@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test, vi } from 'vitest';
+import { showToast } from '../ui/toasts.ts';
 import { setJob } from './jobs.ts';
 import { runSteps } from './run-steps.ts';
 import type { Step } from './run-steps.ts';
@@ -11,7 +12,7 @@ vi.mock('../state/team.ts', () => ({ team: { subscribe: () => () => {} } }));
 vi.mock('../state/use-query.ts', () => ({ refreshQueries: () => {} }));
 vi.mock('../state/node-settings.ts', () => ({ nodeSettings: { historyDays: 30 } }));
 vi.mock('../text/link-name.ts', () => ({ linkName: String }));
-vi.mock('../ui/toasts.ts', () => ({ showToast: () => {} }));
+vi.mock('../ui/toasts.ts', () => ({ showToast: vi.fn<typeof showToast>() }));
 vi.mock('./jobs.ts', () => ({ setJob: vi.fn<typeof setJob>() }));
 
 async function offline(): Promise<never> {
@@ -35,4 +36,30 @@ test('Undo outlasts the outage that left an outcome unknown', async () => {
   await press('Try again');
   expect(revertConfirmed).toHaveBeenCalledTimes(1);
   expect(revertLost).toHaveBeenCalledTimes(2);
+});
+
+test('phases run in order and are undone in reverse, and Undo names every link that it could not revert', async () => {
+  const log: string[] = [];
+  const logged = (code: string, text: string, revert?: Step): Step => ({
+    code,
+    run: async () => {
+      log.push(`${text} ${code}`);
+      return revert;
+    },
+  });
+  const reversible = (code: string): Step => logged(code, 'do', logged(code, 'undo'));
+  const impossible = (code: string): Step => ({
+    code,
+    run: async () => ({ code, isImpossible: true, run: async () => Promise.reject(new Error('it had expired')) }),
+  });
+  await runSteps('Deleted', [
+    reversible('target'),
+    { ...reversible('alias'), phase: -1 },
+    ...['a', 'b'].map(impossible),
+  ]);
+  await vi.mocked(showToast).mock.lastCall?.[0].undo?.();
+  expect(log).toEqual(['do alias', 'do target', 'undo target', 'undo alias']);
+  expect(vi.mocked(setJob).mock.lastCall?.[1]?.details).toEqual(['a: It had expired.', 'b: It had expired.']);
+  await runSteps('Deleted', [impossible('a')]);
+  expect(vi.mocked(showToast).mock.lastCall?.[0]).toMatchObject({ text: 'Deleted a', undo: undefined });
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs writes to many links, a few at a time. A small change ends in a toast. A large one is a job, which shows its
-// progress, can be stopped, and keeps its outcome and Undo until it is dismissed. So does a change with warnings
-// or unknown outcomes.
+// progress, can be stopped, and keeps its outcome and Undo until it is dismissed. So does a change with warnings,
+// unknown outcomes or several failures.
 import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import { hasStatus } from '../state/api.ts';
 import { nodeSettings } from '../state/node-settings.ts';
@@ -23,6 +23,10 @@ export interface Step {
   readonly run: (warn?: (warning: string) => void) => Promise<Step | undefined>;
   /** Replaces the result of `run` if its outcome is unknown. It returns undefined if the write was not applied. */
   readonly findRevert?: (() => Promise<Step | undefined>) | undefined;
+  /** The step starts when those of lower phases have ended, and Undo reverses that order. The default is 0. */
+  readonly phase?: number;
+  /** Marks a revert that only reports why it is impossible. */
+  readonly isImpossible?: boolean;
 }
 
 export interface StepOptions {
@@ -47,6 +51,7 @@ interface Outcome {
 /** Browsers open six connections to a host; queued requests would time out. */
 const concurrency = 4;
 const toastMaxSteps = 20;
+const listedProblemsMax = 100;
 /** After this many failures in a row, the cause is unlikely to be the links. */
 const failuresInRowMax = 50;
 
@@ -56,7 +61,7 @@ export function undoAction(
   verb = 'Restored',
   onUndo?: () => Promise<void>,
 ): (() => Promise<void>) | undefined {
-  if (reverts.length === 0 || nodeSettings.historyDays === 0) return undefined;
+  if (reverts.every(({ isImpossible }) => isImpossible) || nodeSettings.historyDays === 0) return undefined;
   return async () => {
     await runSteps(verb, reverts, { isUndo: true });
     await onUndo?.().catch((error: unknown) => showToast({ text: errorText(error), isError: true }));
@@ -103,16 +108,17 @@ export async function runSteps(
     const rest = steps.filter((step) => !finished.has(step.code));
     actions.push(['Try again', replacingJob(async () => runSteps(verb, rest, { isUndo }))]);
   }
-  if (failures.length > 1 || unknown.length > 1 || warnings.length > 1)
-    actions.push([
-      'Download failures',
-      () =>
-        saveFile(
-          'failures.csv',
-          [['Code', 'Problem'], ...failures, ...unknown, ...warnings].map((row) => csvLine(row)),
-        ),
-    ]);
-  if (isJob || warnings.length + unknown.length > 0) setJob(id, { text, isError, actions });
+  const problems = [...failures, ...unknown, ...warnings];
+  const saveProblems = (): void =>
+    saveFile(
+      'failures.csv',
+      [['Code', 'Problem'], ...problems].map((row) => csvLine(row)),
+    );
+  // The text names a single problem.
+  const listed = problems.length > 1 ? problems.slice(0, listedProblemsMax) : [];
+  if (listed.length > 0) actions.push(['Download failures', saveProblems]);
+  const details = listed.map(([one, problem]) => `${linkName(one)}: ${problem}`);
+  if (isJob || warnings.length + unknown.length + listed.length > 0) setJob(id, { text, details, isError, actions });
   else showToast({ text, isError, undo });
   refreshQueries();
 }
@@ -123,20 +129,20 @@ async function runAll(
   onProgress: (outcome: Outcome) => void,
 ): Promise<Outcome> {
   const outcome: Outcome = { done: [], failures: [], unknown: [], warnings: [], reverts: [] };
-  const queue = steps.values();
   let failuresInRow = 0;
-  const work = async (): Promise<void> => {
-    for (const { code, run, findRevert } of queue) {
+  const work = async (queue: Iterable<Step>): Promise<void> => {
+    for (const { code, run, findRevert, phase = 0 } of queue) {
+      const addRevert = (revert: Step): void => void outcome.reverts.push({ ...revert, phase: -phase });
       try {
         const revert = await run((warning) => outcome.warnings.push([code, warning]));
         outcome.done.push(code);
-        if (revert !== undefined) outcome.reverts.push(revert);
+        if (revert !== undefined) addRevert(revert);
         failuresInRow = 0;
       } catch (error) {
         detectSignOut(error);
         if (isUnknownOutcome(error)) {
           outcome.unknown.push([code, `The link may have changed. ${errorText(error)}`]);
-          if (findRevert !== undefined) outcome.reverts.push({ code, run: async () => (await findRevert())?.run() });
+          if (findRevert !== undefined) addRevert({ code, run: async () => (await findRevert())?.run() });
         } else outcome.failures.push([code, errorText(error)]);
         if (hasStatus(error, 401) || (!hasStatus(error, 412) && ++failuresInRow >= failuresInRowMax)) stop.abort();
       }
@@ -147,7 +153,10 @@ async function runAll(
   onProgress(outcome);
   // The remaining writes would be made for another owner.
   const unsubscribe = team.subscribe(() => stop.abort());
-  await Promise.all(Array.from({ length: concurrency }, work));
+  for (const [, some] of [...Map.groupBy(steps, ({ phase = 0 }) => phase)].sort(([a], [b]) => a - b)) {
+    const queue = some.values();
+    if (!stop.signal.aborted) await Promise.all(Array.from({ length: concurrency }, async () => work(queue)));
+  }
   unsubscribe();
   return outcome;
 }

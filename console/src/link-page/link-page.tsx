@@ -40,7 +40,7 @@ export function LinkPage({ code }: { readonly code: string }): VNode {
     <>
       <a class="back" href={listHref()}>
         <Icon name="back" />
-        All links
+        Back to links
       </a>
       {!query.data && <h1>{title}</h1>}
       <Loaded query={query} subject="the link">

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { expect, test } from 'vitest';
-import { hasUntaggedDestination, withTypedCampaign, withUrl, withUtmValue, withUtmValues } from './campaign.ts';
+import {
+  hasUntaggedDestination,
+  withTypedCampaign,
+  withUrl,
+  withUtmChanges,
+  withUtmValue,
+  withUtmValues,
+} from './campaign.ts';
 import { changesOf, draftFields, draftOf, editableDraft, newLinkOf, withEdit } from './draft.ts';
 import type { Draft, Edits } from './draft.ts';
 import { rulesText } from './rule-rows.ts';
@@ -122,4 +129,28 @@ test('a destination that lacks the campaign is reported, and is not changed by a
   const link = { ...tagged, rules: german(`${site}/de`) };
   expect([hasUntaggedDestination(link), hasUntaggedDestination(tagged)]).toEqual([true, false]);
   expect(saving(link, (draft) => ({ ...draft, title: 'A' }))).toEqual({ title: 'A' });
+});
+
+test('a bulk change reaches every destination, and keeps the other values and the tags of variants', () => {
+  const summer = 'utm_source=poster&utm_campaign=summer';
+  expect(withUtmChanges(tagged, { campaign: ' summer ' })).toEqual({
+    url: `${site}/en?${summer}`,
+    rules: german(`${site}/de?${summer}`),
+    expiredUrl: `${site}/over?${summer}#end`,
+    urlTemplate: `${site}/{1}?${summer}`,
+  });
+  expect(withUtmChanges(tagged, { source: 'poster', medium: '' })).toBe(tagged);
+  const inner = linkOf({
+    url: `${site}/?utm_source=a&utm_campaign=b&id=1`,
+    rules: german(`${site}/?utm_campaign=own`),
+  });
+  expect(withUtmChanges(inner, { source: '', campaign: 'c' })).toEqual({
+    url: `${site}/?utm_campaign=c&id=1`,
+    rules: german(`${site}/?utm_campaign=own`),
+  });
+  const split = (content: string) => ({
+    url: `${site}/a?utm_content=${content}variant-a`,
+    rules: [{ percent: 50, url: `${site}/b?utm_content=${content}variant-b` }],
+  });
+  expect(withUtmChanges(linkOf(split('')), { content: 'banner' })).toEqual(split('banner-'));
 });

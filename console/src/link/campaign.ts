@@ -117,3 +117,25 @@ export function withUtmValues<Draft extends Destinations>(draft: Draft, values: 
 export function withoutUtmValues<Draft extends Destinations>(draft: Draft, names: readonly UtmName[]): Draft {
   return names.reduce((next, name) => withUtmValue(next, name, ''), withTypedCampaign(draft));
 }
+
+/**
+ * Changes values in the campaign of a stored link, and in the destinations that spell out the previous ones. An empty
+ * value removes its parameter, and the variants of a test keep their tags.
+ */
+export function withUtmChanges(link: Stored, changes: UtmValues): Stored {
+  const before = campaignOf(link.url);
+  let after = before;
+  for (const name of utmNames) {
+    const value = changes[name]?.trim();
+    if (value !== undefined && value !== parameterOf(before, `utm_${name}`))
+      after = withParameter(after, `utm_${name}`, value);
+  }
+  if (after === before) return link;
+  if (isTagged(before)) after = withVariantTag(after, 0);
+  const follow = (url: string, name: string): string => {
+    const [old, value] = [parameterOf(before, name), parameterOf(after, name)];
+    return old !== '' && old !== value && parameterOf(url, name) === old ? withParameter(url, name, value) : url;
+  };
+  const followAll = (url: string): string => utmNames.map((name) => `utm_${name}`).reduce(follow, url);
+  return mapStored(mapStored(withoutOwnCampaign(link), '', followAll), after, withCampaign);
+}

@@ -24,7 +24,7 @@ vi.mock('../ui/toasts.ts', () => ({ showToast: () => {} }));
 vi.mock('./link-state.ts', () => ({ lastRemoval: undefined }));
 
 async function restoreStep(expiresAt: string | null): Promise<Step> {
-  await undeleteLinks([{ code: 'menu', revision: 1, expiresAt } as Api.Link], null);
+  await undeleteLinks([{ code: 'menu', url: 'https://example.com/', revision: 1, expiresAt } as Api.Link], null);
   return defined(vi.mocked(runSteps).mock.lastCall?.[1][0], 'step');
 }
 
@@ -35,6 +35,6 @@ test('the restore of a deleted link can be undone', async () => {
 
 test('Undo does not delete a restored link that had only expired', async () => {
   const { run, findRevert } = await restoreStep('2020-01-01T00:00:00Z');
-  expect(await run()).toBeUndefined();
+  expect(await run()).toMatchObject({ isImpossible: true });
   await expect(findRevert?.()).rejects.toThrow('without an expiry');
 });

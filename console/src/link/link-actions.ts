@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes one or more links, reports the outcome, and offers to undo it. Every write is conditional on a revision.
 import type { Api } from '@shortlink/client';
+import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import { addAlias } from '@shortlink/client/link-aliases.ts';
 import { runSteps, undoAction } from '../jobs/run-steps.ts';
 import type { Step, StepOptions } from '../jobs/run-steps.ts';
@@ -14,10 +15,22 @@ import { showToast } from '../ui/toasts.ts';
 import { lastRemoval } from './link-state.ts';
 import { warningsOf } from './variants.ts';
 
-export async function deleteLinks(links: readonly Api.Link[]): Promise<void> {
-  const canUndo = nodeSettings.historyDays !== 0;
+/** `unusedSince` is set if a list showed the link as unused. */
+type ShownLink = Api.Link & { readonly unusedSince?: string | undefined };
+
+/** Makes a write fail unless the link is still what the user saw. */
+function asShown({ code, revision, unusedSince }: ShownLink) {
+  return { code, ifRevision: revision, ifUnusedSince: unusedSince };
+}
+
+/** An alias can be restored only after its target, and is deleted before it. */
+function restorePhase({ url }: Api.Link): number {
+  return isAliasUrl(url) ? 1 : 0;
+}
+
+export async function deleteLinks(links: readonly ShownLink[]): Promise<void> {
   if (
-    !canUndo &&
+    nodeSettings.historyDays === 0 &&
     !confirm(
       `Delete ${plural(links.length, 'link')} permanently? Link history is unavailable, and deleted codes stay reserved.`,
     )
@@ -27,9 +40,10 @@ export async function deleteLinks(links: readonly Api.Link[]): Promise<void> {
     'Deleted',
     links.map((link) => ({
       code: link.code,
+      phase: -restorePhase(link),
       run: async (warn) => {
-        await warningApi(warn).deleteLink({ code: link.code, ifRevision: link.revision });
-        return canUndo && !hasExpired(link) ? undoStep(link, { ifRevision: 0 }) : undefined;
+        await warningApi(warn).deleteLink(asShown(link));
+        return undoStep(link, { ifRevision: 0 });
       },
       findRevert: async () =>
         (await nextVersion(link))?.action === 'deleted' ? undoStep(link, { ifRevision: 0 }) : undefined,
@@ -43,14 +57,20 @@ export function hasExpired({ expiresAt }: Pick<Api.Link, 'expiresAt'>): boolean 
 
 /** A restore drops an expiry that has passed. Such links get `expiresAt` instead. */
 export async function undeleteLinks(links: readonly Api.Link[], expiresAt: string | null): Promise<void> {
-  const steps = links.map(({ code, revision, expiresAt: before }) => ({
+  const steps = links.map((link) => undeleteStep(link, expiresAt));
+  await runSteps('Restored', steps, { undoVerb: 'Deleted' });
+}
+
+function undeleteStep(link: Api.Link, expiresAt: string | null): Step {
+  const { code, revision, expiresAt: before } = link;
+  return {
     code,
+    phase: restorePhase(link),
     run: async () => {
       const restored = await api.restoreLink({ body: { code, ifRevision: 0 } });
       if (before === null || restored.expiresAt !== null) return deleteStep(restored);
       if (expiresAt !== null) await withNewExpiry(restored, expiresAt);
-      // Undo cannot make a link expire again.
-      return undefined;
+      return impossibleStep(code, 'it was restored with another expiry; delete it from the list');
     },
     findRevert: async () => {
       const { versions } = await api.linkHistory({ code });
@@ -60,13 +80,12 @@ export async function undeleteLinks(links: readonly Api.Link[], expiresAt: strin
         throw new Error('it was restored without an expiry; open the link and set one');
       return restore && deleteStep(restore.link);
     },
-  }));
-  await runSteps('Restored', steps, { undoVerb: 'Deleted' });
+  };
 }
 
 export async function updateLinks(
   verb: string,
-  links: readonly Api.Link[],
+  links: readonly ShownLink[],
   change: (link: Api.Link) => Pick<Api.LinkChanges, 'tags' | 'disabled'>,
   options?: StepOptions,
 ): Promise<void> {
@@ -76,7 +95,7 @@ export async function updateLinks(
       code: link.code,
       run: async (warn) => {
         const body = change(link);
-        const changed = await api.updateLink({ code: link.code, ifRevision: link.revision, body });
+        const changed = await api.updateLink({ ...asShown(link), body });
         if (body.disabled === true) for (const warning of warningsOf(changed)) warn?.(warning);
         return hasExpired(link) ? revertExpiredStep(link, changed) : revertStep(link, changed);
       },
@@ -93,21 +112,30 @@ export async function setDisabled(links: readonly Api.Link[], disabled: boolean)
   await updateLinks(disabled ? 'Disabled' : 'Enabled', links, () => ({ disabled }));
 }
 
-export async function setExpiry(links: readonly Api.Link[], expiresAt: string | null): Promise<void> {
+export async function unblockLinks(links: readonly Api.Link[]): Promise<void> {
+  const steps = links.map(({ code }): Step => ({
+    code,
+    run: async (warn) => {
+      const { warnings = [] } = await api.unblockLink({ body: { code } });
+      for (const warning of warnings) warn?.(warning);
+      return { code, run: async () => api.blockLink({ body: { code } }).then(() => undefined) };
+    },
+  }));
+  await runSteps('Unblocked', steps, { undoVerb: 'Blocked' });
+}
+
+export async function setExpiry(links: readonly ShownLink[], expiresAt: string | null): Promise<void> {
   const steps = links.map((link): Step => ({
     code: link.code,
     run: async (warn) => {
-      const { code, revision } = link;
-      const changed = await api
-        .updateLink({ code, ifRevision: revision, body: { expiresAt } })
-        .catch(async (error: unknown) => {
-          // Only a restore revives an expired link that remains only in its history.
-          if (!hasStatus(error, 410) || (await lastRemoval(code))?.action !== 'expired') throw error;
-          return withNewExpiry(await api.restoreLink({ body: { code, ifRevision: 0 } }), expiresAt);
-        });
+      const { code } = link;
+      const changed = await api.updateLink({ ...asShown(link), body: { expiresAt } }).catch(async (error: unknown) => {
+        // Only a restore revives an expired link that remains only in its history.
+        if (!hasStatus(error, 410) || (await lastRemoval(code))?.action !== 'expired') throw error;
+        return withNewExpiry(await api.restoreLink({ body: { code, ifRevision: 0 } }), expiresAt);
+      });
       for (const warning of warningsAfter(link, { expiresAt }, changed)) warn?.(warning);
-      // Undo cannot make a link expire again.
-      return hasExpired(link) ? undefined : revertStep(link, changed);
+      return revertStep(link, changed);
     },
     findRevert: async () => {
       const changed = await appliedUpdate(link, { expiresAt });
@@ -121,7 +149,7 @@ export async function setExpiry(links: readonly Api.Link[], expiresAt: string | 
 export async function saveLink(link: Api.Link, body: Api.LinkChanges): Promise<Api.Link> {
   const saved = await api.updateLink({ code: link.code, ifRevision: link.revision, body });
   const text = [`Saved ${linkName(link.code)}`, ...warningsAfter(link, body, saved)].join(', but ');
-  showToast({ text, undo: undoAction(hasExpired(link) ? [] : [revertStep(link, saved)]) });
+  showToast({ text, undo: undoAction([revertStep(link, saved)]) });
   return saved;
 }
 
@@ -137,7 +165,7 @@ export async function restoreVersion(link: Api.Link, revision: number, expiresAt
     const restored = await api.restoreLink({ body: { code, revision, ifRevision: link.revision } });
     const after = expiresAt === undefined ? restored : await withNewExpiry(restored, expiresAt);
     for (const warning of warningsOf(after)) warn?.(warning);
-    return hasExpired(link) ? undefined : revertStep(link, after);
+    return revertStep(link, after);
   };
   const findRevert = async (): Promise<Step | undefined> => {
     const next = await nextVersion(link);
@@ -175,12 +203,17 @@ function revertExpiredStep({ code, tags = [], disabled }: Api.Link, after: Api.L
   return { code, run };
 }
 
+function impossibleStep(code: string, reason: string): Step {
+  return { code, isImpossible: true, run: async () => Promise.reject(new Error(reason)) };
+}
+
 /** A restore drops an expiry that has passed, so Undo would publish a link that should have stopped. */
 function undoStep(before: Api.Link, revisions: { readonly revision?: number; readonly ifRevision: number }): Step {
   const { code } = before;
   const run = async (): Promise<undefined> => {
-    if (hasExpired(before)) throw new Error('its expiry has passed; open the link and restore it with a new one');
+    if (hasExpired(before))
+      throw new Error('its expiry has passed, and cannot be restored; open the link to set a new one');
     await api.restoreLink({ body: { code, ...revisions } });
   };
-  return { code, run };
+  return { code, isImpossible: hasExpired(before), run };
 }

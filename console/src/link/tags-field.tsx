@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useId, useRef, useState } from 'preact/hooks';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
+import { workspaceOwner } from '../state/workspace.ts';
 import { FieldNote } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
@@ -96,7 +97,9 @@ interface SuggestionProps {
 
 /** Suggests the most used tags, or those that complete the tag being typed. */
 function Suggestions({ chips, text, onChoose }: SuggestionProps): VNode {
-  const { data } = useQuery('tags', async (options) => api.listTags({ limit: knownMax }, options));
+  const { data } = useQuery('tags', async (options) =>
+    api.listTags({ creatorId: workspaceOwner(), limit: knownMax }, options),
+  );
   const start = text.trim().toLowerCase();
   const unused = (data?.tags ?? []).map(({ tag }) => tag).filter((tag) => !chips.includes(tag) && tag !== start);
   const completions = unused.filter((tag) => tag.startsWith(start));

@@ -26,36 +26,22 @@ interface UtmProps<Draft> {
 /** Edits the campaign, which applies to every destination. */
 export function UtmFields<Draft extends Destinations>(props: UtmProps<Draft>): VNode {
   const { draft, onChange, presets, byChannel = [], readOnly = false } = props;
-  const id = useId();
   const { url, utm } = withTypedCampaign(draft);
   const values = utmValuesOf(utm);
   const own = splitUrls(url).map(utmValuesOf);
+  const fieldOf = (name: UtmName): UtmField => {
+    if (byChannel.includes(name)) return { value: '', placeholder: 'By channel', readOnly: true };
+    if (own.some((one) => name in one && one[name] !== values[name]))
+      return { value: '', placeholder: 'Differs by URL', readOnly };
+    return { value: values[name] ?? '', readOnly };
+  };
   return (
     <>
-      <div class="field-grid utm" role="group" aria-label="UTM values">
-        {utmNames.map((name) => {
-          const differs = own.some((one) => name in one && one[name] !== values[name]);
-          const isFixed = byChannel.includes(name);
-          const known = new Set([...recentValues(name), ...presets.flatMap((preset) => preset[name] ?? [])]);
-          return (
-            <Field
-              key={name}
-              label={capitalize(name)}
-              list={`${id}-${name}`}
-              value={isFixed || differs ? '' : (values[name] ?? '')}
-              placeholder={isFixed ? 'By channel' : differs ? 'Differs by URL' : `e.g. ${examples[name]}`}
-              readOnly={readOnly || isFixed}
-              onChange={(text) => onChange(withUtmValue(draft, name, text))}
-            >
-              <datalist id={`${id}-${name}`}>
-                {Array.from(known, (value) => (
-                  <option key={value} value={value} />
-                ))}
-              </datalist>
-            </Field>
-          );
-        })}
-      </div>
+      <UtmInputs
+        presets={presets}
+        fieldOf={fieldOf}
+        onChange={(name, text) => onChange(withUtmValue(draft, name, text))}
+      />
       <div class="actions utm-actions">
         <small class="grow">Added to every destination, including rules and the fallback URL.</small>
         {!readOnly && (
@@ -63,5 +49,45 @@ export function UtmFields<Draft extends Destinations>(props: UtmProps<Draft>): V
         )}
       </div>
     </>
+  );
+}
+
+interface UtmField {
+  readonly value: string;
+  readonly placeholder?: string;
+  readonly readOnly?: boolean;
+}
+
+interface InputsProps {
+  readonly presets: readonly Api.UtmPreset[];
+  readonly fieldOf: (name: UtmName) => UtmField;
+  readonly onChange: (name: UtmName, text: string) => void;
+}
+
+/** A field for each parameter, which suggests the values of presets and recent links. */
+export function UtmInputs({ presets, fieldOf, onChange }: InputsProps): VNode {
+  const id = useId();
+  return (
+    <div class="field-grid utm" role="group" aria-label="UTM values">
+      {utmNames.map((name) => {
+        const known = new Set([...recentValues(name), ...presets.flatMap((preset) => preset[name] ?? [])]);
+        return (
+          <Field
+            key={name}
+            label={capitalize(name)}
+            list={`${id}-${name}`}
+            placeholder={`e.g. ${examples[name]}`}
+            {...fieldOf(name)}
+            onChange={(text) => onChange(name, text)}
+          >
+            <datalist id={`${id}-${name}`}>
+              {Array.from(known, (value) => (
+                <option key={value} value={value} />
+              ))}
+            </datalist>
+          </Field>
+        );
+      })}
+    </div>
   );
 }

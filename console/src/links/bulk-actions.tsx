@@ -8,24 +8,26 @@ import { LinkExamples } from '../jobs/preview.tsx';
 import { parseTags } from '../link/draft.ts';
 import { isEditable } from '../link/editable.ts';
 import { ExpiryDialog } from '../link/expiry-dialog.tsx';
-import { deleteLinks, setDisabled, updateLinks } from '../link/link-actions.ts';
+import { deleteLinks, setDisabled, unblockLinks, updateLinks } from '../link/link-actions.ts';
 import { TagsField } from '../link/tags-field.tsx';
 import { TransferDialog } from '../owners/transfer-dialog.tsx';
 import { QrSelectionDialog } from '../qr/qr-dialog.tsx';
+import { canAdminister } from '../state/session.ts';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Icon } from '../ui/icon.tsx';
-import { Notice } from '../ui/states.tsx';
+import { CampaignDialog } from './campaign-dialog.tsx';
 import { ReplaceDialog } from './replace-dialog.tsx';
 import type { Selection } from './selection.tsx';
 
 type Links = readonly Api.FoundLink[];
 
-const icons = { Disable: 'block', Enable: 'check', Delete: 'trash' } as const;
+const icons = { Disable: 'block', Enable: 'check', Unblock: 'check', Delete: 'trash' } as const;
 const effects = {
   Disable: 'They will stop redirecting.',
   Enable: 'They will redirect again, unless they have expired.',
+  Unblock: 'They return to their previous state, and their owners can change them again.',
   Delete:
     'They will stop redirecting. Their codes stay reserved, and the links can return only while they are in the trash. To correct an import, repeat it and update the links instead.',
 };
@@ -35,15 +37,13 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
   const editable = links.filter(isEditable);
-  /** Asks first before deleting several links, stopping one that programs fetch, or acting on hidden or only some rows. */
+  /** Asks first before unblocking, deleting several links, or acting on hidden or only some rows. */
   const button = (verb: keyof typeof icons, some: Links, act: (links: Links) => Promise<void>): VNode | false => {
     const run = async (): Promise<void> => {
       clear();
       await act(some);
     };
-    const fetched = verb === 'Enable' ? [] : some.filter(({ unusedWarning }) => unusedWarning === 'requested');
     const isObvious =
-      fetched.length === 0 &&
       (verb !== 'Delete' || some.length === 1) &&
       editable.length === links.length &&
       some.every((link) => page.includes(link));
@@ -56,8 +56,7 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
       <Dialog title={`${action.label}?`} action={action} onClose={close}>
         <p class="muted">{effects[verb]}</p>
         <LinkExamples links={some} />
-        {fetched.length > 0 && <FetchedNotice links={fetched} selection={selection} onClose={close} />}
-        <Omitted all={links} editable={editable} />
+        {verb !== 'Unblock' && <Omitted all={links} editable={editable} />}
       </Dialog>
     );
     return (
@@ -93,27 +92,10 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
         editable.filter((link) => link.disabled),
         async (some) => setDisabled(some, false),
       )}
+      {button('Unblock', canAdminister() ? links.filter(({ blocked }) => blocked) : [], unblockLinks)}
       {button('Delete', editable, deleteLinks)}
       {dialog}
     </>
-  );
-}
-
-interface FetchedProps {
-  readonly links: Links;
-  readonly selection: Selection;
-  readonly onClose: () => void;
-}
-
-function FetchedNotice({ links, selection, onClose }: FetchedProps): VNode {
-  const deselect = (): void => {
-    selection.set(links, false);
-    onClose();
-  };
-  return (
-    <Notice tone="warn" action={<Button onClick={deselect}>Deselect {plural(links.length, 'link')}</Button>}>
-      Programs such as feed readers, mail proxies or crawlers still fetch {plural(links.length, 'link')}.
-    </Notice>
   );
 }
 
@@ -149,6 +131,11 @@ function EditButtons({
       <Omitted {...scope} />
     </ExpiryDialog>
   );
+  const campaign = (
+    <CampaignDialog links={scope.editable} {...events}>
+      <Omitted {...scope} />
+    </CampaignDialog>
+  );
   const replace = (
     <ReplaceDialog links={scope.editable} {...events}>
       <Omitted {...scope} />
@@ -158,6 +145,9 @@ function EditButtons({
     <>
       <Button icon="tag" onClick={() => show(<TagDialog {...scope} {...events} />)}>
         Edit tags
+      </Button>
+      <Button icon="campaign" onClick={() => show(campaign)}>
+        Campaign
       </Button>
       <Button icon="clock" onClick={() => show(expiry)}>
         Expiry

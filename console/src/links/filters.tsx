@@ -12,6 +12,7 @@ import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
 import { useQuery } from '../state/use-query.ts';
+import { canReadAll, workspaceOwner } from '../state/workspace.ts';
 import { readableHostOf } from '../text/primary-hosts.ts';
 import { FilterPicker } from '../ui/filter-picker.tsx';
 import type { Choice } from '../ui/filter-picker.tsx';
@@ -47,6 +48,7 @@ interface FiltersProps {
 export function Filters({ user, domains }: FiltersProps): VNode {
   const { params } = useStore(route);
   const { creatorId, domain, status, tag: chosenTags = [] } = filterOf(params, domains);
+  const named = params.get('creator');
   const tags = useTags({ creatorId, status });
   const owners = useOwners(user, status);
   const nameOf = useOwnerNames();
@@ -77,7 +79,7 @@ export function Filters({ user, domains }: FiltersProps): VNode {
           </button>
         )}
       </FilterPicker>
-      {user.role !== 'member' && (
+      {canReadAll() && (workspaceOwner() === undefined || named !== null) && (
         <FilterPicker label="Owner" choices={owners} chosen={params.getAll('creator')} onToggle={toggleOwner} />
       )}
       {(names.length > 1 || domain) && (
@@ -92,7 +94,9 @@ export function Filters({ user, domains }: FiltersProps): VNode {
       )}
       <FilterSelect label="Activity" name="unused" options={unusedOptions(params)} />
       <div class="chips">
-        {creatorId && <Chip kind="Owner" text={nameOf(creatorId)} onRemove={() => toggleOwner(creatorId)} />}
+        {(named || creatorId !== workspaceOwner()) && (
+          <Chip kind="Owner" text={named ? nameOf(named) : 'All'} onRemove={() => setFilter('creator')} />
+        )}
         {chosenTags.map((tag) => (
           <Chip key={tag} kind="Tag" text={tag} onRemove={() => toggleTag(tag)} />
         ))}
@@ -104,9 +108,7 @@ export function Filters({ user, domains }: FiltersProps): VNode {
         )}
       </div>
       {isManaging && <TagsDialog onClose={() => setManaging(false)} />}
-      {creatorId && !owners.some(({ value }) => value === creatorId) && (
-        <OwnerFilterNotice key={creatorId} text={creatorId} />
-      )}
+      {named && !owners.some(({ value }) => value === named) && <OwnerFilterNotice key={named} text={named} />}
     </search>
   );
 }

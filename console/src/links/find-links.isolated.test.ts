@@ -7,13 +7,15 @@ import { findAll } from './find-links.ts';
 // These modules need a page.
 vi.mock('../addresses/short-url.ts', () => ({ hasPublicBase: undefined, pastedCode: undefined }));
 vi.mock('../state/api.ts', () => ({ api: { searchLinks: vi.fn<typeof api.searchLinks>() } }));
+vi.mock('../state/workspace.ts', () => ({ ownerIn: undefined }));
 
 const searchLinks = vi.mocked(api.searchLinks);
 const unusedSince = '2030-01-01';
-const page = { links: [{ code: 'visited' } as Api.FoundLink], complete: true };
+const page = { links: [{ code: 'idle' } as Api.FoundLink], complete: true };
 
-test('a bulk action gets no unused links from a node that may lack clicks', async () => {
-  const search = { unusedSince, omitNew: true };
-  searchLinks.mockResolvedValue({ ...page, ...search, complete: false, unusedCaveat: 'a node is unreachable' });
-  await expect(findAll(search)).rejects.toThrow('a node is unreachable');
+test('all unused links can be selected although others were omitted, but not from an incomplete index', async () => {
+  searchLinks.mockResolvedValue({ ...page, unusedSince, complete: false, unusedCaveat: 'some clicks have no date' });
+  expect(await findAll({ unusedSince })).toEqual([{ code: 'idle', unusedSince }]);
+  searchLinks.mockResolvedValue({ ...page, unusedSince, complete: false });
+  await expect(findAll({ unusedSince })).rejects.toThrow('the search index is incomplete');
 });

@@ -5,6 +5,7 @@ import { listedStatuses } from '@shortlink/client/link-status.gen.ts';
 import type { ExportFilter } from '@shortlink/importer/export-links.ts';
 import { hasPublicBase, pastedCode } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';
+import { ownerIn } from '../state/workspace.ts';
 import { formatNumber } from '../text/format.ts';
 
 export type Search = NonNullable<Parameters<typeof api.searchLinks>[0]>;
@@ -31,24 +32,33 @@ export function filterOf(params: URLSearchParams, domains: readonly Api.Domain[]
   return {
     q: q || undefined,
     tag: params.getAll('tag'),
-    creatorId: params.get('creator') ?? undefined,
+    creatorId: ownerIn(params),
     domain: params.get('domain') ?? undefined,
     status: chosen,
   };
 }
 
-/** Returns every match. A bulk action must not silently miss links, so an incomplete result is an error. */
+/** Links that were found as unused say so, so that the node checks it again when they are changed. */
+export async function findLinks(search: Search, options?: { signal: AbortSignal }): Promise<Api.SearchPage> {
+  const page = await api.searchLinks(search, options);
+  const { unusedSince } = page;
+  return { ...page, links: page.links.map((link) => ({ ...link, unusedSince })) };
+}
+
+/**
+ * Returns every match. A bulk action must not silently miss links, so an incomplete result is an error. Links that are
+ * not known to be unused are no matches, which the list explains.
+ */
 export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>): Promise<readonly Api.FoundLink[]> {
   const links: Api.FoundLink[] = [];
   let cursor: string | undefined;
   do {
-    const page = await api.searchLinks({ ...filter, limit: pageMax, cursor });
+    const page = await findLinks({ ...filter, limit: pageMax, cursor });
     if (page.truncated)
       throw new Error(
         'the search index lacks older links, so not all matches are known; filter by tag or owner, or ask an administrator to raise search.maxLinks',
       );
-    if (page.unusedCaveat) throw new Error(page.unusedCaveat);
-    if (!page.complete)
+    if (!page.complete && page.unusedCaveat === undefined)
       throw new Error('the search index is incomplete, so not all matches are known; try again later');
     if (links.push(...page.links) > totalMax)
       throw new Error(`more than ${formatNumber(totalMax)} links match; narrow the filter`);

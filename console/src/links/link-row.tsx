@@ -56,14 +56,6 @@ export function LinkRow({ link, selection, domains }: RowProps & { readonly doma
       <LinkSummary link={link} copyButton={isWorking && <CopyButton text={shortUrl(code)} tabIndex={-1} isCompact />}>
         {problem && <span class={`badge status ${isOrphan || status === 'blocked' ? 'bad' : 'warn'}`}>{problem}</span>}
         {status === 'scheduled' && <span class="badge outlined">Scheduled</span>}
-        {link.unusedWarning === 'requested' && (
-          <span
-            class="badge warn"
-            title="Programs such as feed readers, mail proxies or crawlers requested it in this period"
-          >
-            Fetched by programs
-          </span>
-        )}
         {keptUntil && <span class="badge outlined">Kept until {formatDate(keptUntil)}</span>}
         <ManagedBadge creatorId={creatorId} />
         <Restrictions link={link} />

@@ -7,7 +7,6 @@ import { SetupChecklist } from '../cluster/setup-checklist.tsx';
 import { downloadLinks } from '../import-export/download-links.ts';
 import { ShortenAnywhere } from '../new-link/bookmarklet.tsx';
 import { ShortenForm } from '../new-link/shorten-form.tsx';
-import { api } from '../state/api.ts';
 import { useDomains } from '../state/domains.ts';
 import { useListPlace } from '../state/list-place.ts';
 import { route } from '../state/route.ts';
@@ -23,14 +22,15 @@ import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { BulkActions } from './bulk-actions.tsx';
 import { Filters, FilterSelect } from './filters.tsx';
-import { filterOf, findAll } from './find-links.ts';
+import { filterOf, findAll, findLinks } from './find-links.ts';
 import { LinkRow } from './link-row.tsx';
 import { ListHeader, useSelection } from './selection.tsx';
 import { unusedSinceOf } from './unused-filter.ts';
 import { usePages } from './use-pages.tsx';
 
 const details = { includeClicks: true, includeLastClick: true, includeTotal: true };
-const unusedText = 'Scheduled links, and links that were created or started in this period, are not listed.';
+const unusedText =
+  'Links that were requested, created or changed in this period are not listed, nor are scheduled links.';
 const incompleteText = 'The search index is incomplete, so some links may not be listed.';
 
 function truncatedText(at: string | undefined): string {
@@ -46,15 +46,13 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
   const sort = (['clicks', 'oldest', 'lastClick'] as const).find((one) => params.has('sort', one)) ?? 'relevance';
   const unusedSince = unusedSinceOf(params);
   const search = { ...filter, ...(unusedSince && { unusedSince }) };
-  const isSearch = ['q', 'tag', 'creator', 'status', 'unused'].some((name) => params.has(name));
   const key = JSON.stringify(search);
   const query = usePages(`${key} ${sort}`, async (page, options) => ({
-    ...(await api.searchLinks({ ...search, ...page, sort, ...details }, options)),
+    ...(await findLinks({ ...search, ...page, sort, ...details }, options)),
     key,
     isFiltered: [...params.keys()].some((name) => name !== 'sort' && name !== 'page'),
   }));
-  // The rows of the previous filter stay visible while the next ones load, and so does their selection.
-  const selection = useSelection(query.data?.key ?? key, query.data?.links ?? []);
+  const selection = useSelection(key, query.data);
   useListPlace(query.data !== undefined);
   const hasNoLinks = query.data?.total === 0 && !query.data.isFiltered;
   return (
@@ -62,13 +60,13 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
       <PageHeader title="Links">{canEdit() && <ShortenAnywhere />}</PageHeader>
       {!canEdit() && params.has('url') && <Notice tone="warn">Your role cannot create links.</Notice>}
       {canEdit() && <ShortenForm domains={domains} />}
-      {user.role === 'admin' && hasNoLinks && <SetupChecklist startsOpen />}
+      {user.role === 'admin' && hasNoLinks && filter.creatorId === undefined && <SetupChecklist startsOpen />}
+      {canEdit() && <AttentionCard />}
       {!(hasNoLinks && query.data?.complete) && <Filters user={user} domains={domains} />}
-      {canEdit() && !isSearch && <AttentionCard />}
       <Loaded query={query} subject="links">
         {({ links, total, complete, truncated, truncatedAt, unusedCaveat, warnings, isFiltered }) => (
           <div class="stack" aria-busy={query.isLoading}>
-            {unusedSince && <small>{unusedText}</small>}
+            {unusedSince && !selection.isStale && <small>{unusedText}</small>}
             {unusedCaveat && <Notice tone="warn">This list is incomplete: {unusedCaveat}.</Notice>}
             {!complete && (truncated || !unusedCaveat) && (
               <Notice tone="warn">{truncated ? truncatedText(truncatedAt) : incompleteText}</Notice>
@@ -76,11 +74,12 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
             {warnings && <Notice tone="warn">Note: {warnings.join('; ')}.</Notice>}
             {links.length === 0 && <OtherOwnersHint />}
             {links.length > 0 ? (
-              <div class="list">
+              <div class="list" inert={selection.isStale}>
                 <ListHeader
                   selection={selection}
                   range={query.range}
                   total={total}
+                  hasUncountedPages={total === undefined && query.pager !== undefined}
                   loadAll={async () => findAll(search)}
                 >
                   {selection.links.length > 0 ? (

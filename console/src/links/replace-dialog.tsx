@@ -1,34 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replaces a host or URL prefix in the destinations of the selected links, with a preview that follows the input.
-import type { Api } from '@shortlink/client';
-import { examplesMax } from '@shortlink/client/link-examples.ts';
-import { applyEdit, changedUrls, destinationHosts } from '@shortlink/client/replace-destinations.ts';
-import type { DestinationEdit } from '@shortlink/client/replace-destinations.ts';
-import type { ComponentChildren, VNode } from 'preact';
+import { destinationHosts } from '@shortlink/client/replace-destinations.ts';
+import type { VNode } from 'preact';
 import { useId, useMemo, useState } from 'preact/hooks';
-import { runSteps } from '../jobs/run-steps.ts';
-import type { Step } from '../jobs/run-steps.ts';
-import { appliedUpdate } from '../jobs/unknown-outcomes.ts';
-import { api } from '../state/api.ts';
-import { formatNumber, plural } from '../text/format.ts';
-import { linkName } from '../text/link-name.ts';
-import { readableUrl } from '../text/readable-url.ts';
 import { Checkbox } from '../ui/checkbox.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
+import { editAction, EditExamples } from './destination-edits.tsx';
+import type { EditDialogProps } from './destination-edits.tsx';
 import { planOf } from './replace-plan.ts';
-import type { Plan } from './replace-plan.ts';
-
-interface ReplaceProps {
-  readonly links: readonly Api.Link[];
-  readonly onStart: () => void;
-  readonly onClose: () => void;
-  readonly children: ComponentChildren;
-}
 
 const suggestionsMax = 20;
 
-export function ReplaceDialog({ links, onStart, onClose, children }: ReplaceProps): VNode {
+export function ReplaceDialog({ links, onStart, onClose, children }: EditDialogProps): VNode {
   const hosts = useMemo(() => destinationHosts(links).slice(0, suggestionsMax), [links]);
   const hostsId = useId();
   const [from, setFrom] = useState(hosts[0] ?? '');
@@ -38,16 +22,8 @@ export function ReplaceDialog({ links, onStart, onClose, children }: ReplaceProp
     () => planOf(links, from, to, includesVariant),
     [links, from, to, includesVariant],
   );
-  const action = {
-    label: edits.length === 0 ? 'Change links' : `Change ${plural(edits.length, 'link')}`,
-    isDisabled: edits.length === 0,
-    run: async () => {
-      onStart();
-      void runSteps('Changed', edits.map(stepOf));
-    },
-  };
   return (
-    <Dialog title="Replace in destinations" action={action} onClose={onClose}>
+    <Dialog title="Replace in destinations" action={editAction(edits, onStart)} onClose={onClose}>
       <Field
         label="Old address"
         hint="A host, optionally with a path. Subdomains do not match."
@@ -70,40 +46,5 @@ export function ReplaceDialog({ links, onStart, onClose, children }: ReplaceProp
       {edits.length > 0 && <EditExamples edits={edits} />}
       {children}
     </Dialog>
-  );
-}
-
-function stepOf(edit: DestinationEdit): Step {
-  const { code, before, after } = edit;
-  const revertStep = (undo: DestinationEdit): Step => ({
-    code,
-    run: async () => applyEdit(api, undo).then(() => undefined),
-  });
-  return {
-    code,
-    run: async () => revertStep(await applyEdit(api, edit)),
-    findRevert: async () => {
-      const link = await appliedUpdate(edit, after);
-      return link && revertStep({ code, revision: link.revision, before: after, after: before });
-    },
-  };
-}
-
-function EditExamples({ edits }: Pick<Plan, 'edits'>): VNode {
-  return (
-    <ul class="link-examples url-changes" aria-label="Affected links" tabIndex={0}>
-      {edits.slice(0, examplesMax).map((edit) => (
-        <li key={edit.code}>
-          <strong class="truncate">{linkName(edit.code)}</strong>
-          {changedUrls(edit).map(({ before, after }, i) => (
-            <div key={i}>
-              <del class="muted">{readableUrl(before)}</del>
-              <ins>{readableUrl(after)}</ins>
-            </div>
-          ))}
-        </li>
-      ))}
-      {edits.length > examplesMax && <li class="muted">and {formatNumber(edits.length - examplesMax)} more</li>}
-    </ul>
   );
 }

@@ -6,7 +6,7 @@ import { planReplacement, replacementOf, similarHosts, withoutWww } from '@short
 import type { DestinationEdit } from '@shortlink/client/replace-destinations.ts';
 import { formatNumber, plural } from '../text/format.ts';
 
-export interface Plan {
+interface Plan {
   readonly edits: readonly DestinationEdit[];
   readonly summary: string;
   /** The old host with `www` added or removed, if a link leads there. The list of links shows both alike. */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The selection of a list, which spans its pages and is cleared when its filters change.
+// The selection of a list, which spans its pages, outlives the screen, and is cleared when the filters change.
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { Store, useStore } from '../state/store.ts';
 import { formatNumber } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
@@ -13,6 +14,8 @@ type Link = Api.FoundLink;
 export interface Selection {
   readonly links: readonly Link[];
   readonly page: readonly Link[];
+  /** The rows are still those of the previous filters. They stay visible while the next ones load, but take no input. */
+  readonly isStale: boolean;
   readonly has: (link: Link) => boolean;
   readonly set: (links: readonly Link[], isSelected: boolean) => void;
   /** With `isRange`, also changes the rows up to the one that was toggled last. */
@@ -20,11 +23,23 @@ export interface Selection {
   readonly clear: () => void;
 }
 
-export function useSelection(key: string, page: readonly Link[]): Selection {
-  const [state, setState] = useState({ key, links: new Map<string, Link>() });
+/** The key identifies a list's filters. */
+interface Keyed<Links> {
+  readonly key: string;
+  readonly links: Links;
+}
+
+const current = new Store<Keyed<ReadonlyMap<string, Link>>>({ key: '', links: new Map() });
+
+export function useSelection(key: string, shown: Keyed<readonly Link[]> | undefined): Selection {
+  const state = useStore(current);
   const anchor = useRef('');
-  const clear = (): void => setState({ key, links: new Map() });
-  if (state.key !== key) clear();
+  const clear = (): void => current.set({ key, links: new Map() });
+  useLayoutEffect(() => {
+    if (state.key !== key) clear();
+  }, [key]);
+  const page = shown?.key === key ? shown.links : [];
+  const isStale = shown !== undefined && shown.key !== key;
   const selected = new Map(state.key === key ? state.links : []);
   // Writes are conditional on the revision, so act on the version that the user sees.
   for (const link of page) if (selected.has(link.code)) selected.set(link.code, link);
@@ -34,7 +49,8 @@ export function useSelection(key: string, page: readonly Link[]): Selection {
       if (isSelected) next.set(link.code, link);
       else next.delete(link.code);
     }
-    setState({ key, links: next });
+    // The filters may have changed while all matches were loaded.
+    if (current.value.key === key) current.set({ key, links: next });
   };
   const toggle: Selection['toggle'] = (link, isRange) => {
     const [at, from] = [page.indexOf(link), page.findIndex(({ code }) => code === anchor.current)];
@@ -44,7 +60,7 @@ export function useSelection(key: string, page: readonly Link[]): Selection {
     );
     anchor.current = link.code;
   };
-  return { links: [...selected.values()], page, has: ({ code }) => selected.has(code), set, toggle, clear };
+  return { links: [...selected.values()], page, isStale, has: ({ code }) => selected.has(code), set, toggle, clear };
 }
 
 export function RowCheckbox({ link, selection }: { readonly link: Link; readonly selection: Selection }): VNode {
@@ -62,14 +78,15 @@ interface HeaderProps {
   readonly selection: Selection;
   readonly range: string;
   readonly total: number | undefined;
+  readonly hasUncountedPages?: boolean;
   readonly loadAll: () => Promise<readonly Link[]>;
   /** The actions on the selection, or on the list if nothing is selected. */
   readonly children: ComponentChildren;
 }
 
-export function ListHeader({ selection, range, total = 0, loadAll, children }: HeaderProps): VNode {
+export function ListHeader({ selection, range, total = 0, hasUncountedPages, loadAll, children }: HeaderProps): VNode {
   const { links, page, has, set, clear } = selection;
-  const isAll = page.every(has);
+  const isAll = page.length > 0 && page.every(has);
   return (
     <div class="list-header">
       <input
@@ -77,12 +94,19 @@ export function ListHeader({ selection, range, total = 0, loadAll, children }: H
         aria-label="Select all"
         checked={isAll}
         indeterminate={!isAll && links.length > 0}
-        onChange={() => (isAll ? clear() : set(page, true))}
+        onChange={() => set(page, !isAll)}
       />
-      <span role="status">{links.length > 0 ? <strong>{formatNumber(links.length)} selected</strong> : range}</span>
-      {isAll && links.length < total && total < totalMax && (
+      <span role="status">
+        {links.length > 0 ? <strong>{links.length.toLocaleString('en')} selected</strong> : range}
+      </span>
+      {isAll && (hasUncountedPages || (links.length < total && total < totalMax)) && (
         <Button variant="quiet" onClick={async () => set(await loadAll(), true)}>
-          Select all {formatNumber(total)}
+          Select all {hasUncountedPages ? 'matches' : formatNumber(total)}
+        </Button>
+      )}
+      {links.some((link) => !page.includes(link)) && (
+        <Button variant="quiet" label="Clear the selection" onClick={clear}>
+          Clear
         </Button>
       )}
       <div class={links.length > 0 ? 'actions bulk' : 'actions'}>{children}</div>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Renames a tag, or removes it, on every link that the user can edit.
+// Renames a tag, or removes it, on every link of the list's owner that the user can edit.
 import type { Api } from '@shortlink/client';
 import { allTags } from '@shortlink/client/tags.ts';
 import type { VNode } from 'preact';
@@ -12,6 +12,7 @@ import { updateLinks } from '../link/link-actions.ts';
 import { api } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { useQuery } from '../state/use-query.ts';
+import { ownerIn } from '../state/workspace.ts';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Checkbox } from '../ui/checkbox.tsx';
@@ -26,10 +27,14 @@ interface Change {
   readonly isRemoval: boolean;
 }
 
+function scopeOf(): { readonly creatorId: string | undefined } {
+  return { creatorId: editableScope().creatorId ?? ownerIn(route.value.params) };
+}
+
 export function TagsDialog({ onClose }: { readonly onClose: () => void }): VNode {
   const [text, setText] = useState('');
   const [change, setChange] = useState<Change>();
-  const query = useQuery('tags', async (options) => allTags(api, editableScope(), options));
+  const query = useQuery('tags', async (options) => allTags(api, scopeOf(), options));
   const existing = query.data?.tags.map(({ tag }) => tag) ?? [];
   if (change !== undefined) return <ChangeDialog {...change} existing={existing} onClose={onClose} />;
   return (
@@ -140,7 +145,7 @@ async function findTagged(
   tag: string,
   signal: AbortSignal,
 ): Promise<{ readonly links: readonly Api.Link[]; readonly reports: readonly Api.SharedReport[] }> {
-  const scope = editableScope();
+  const scope = scopeOf();
   const [links, reports] = await Promise.all([findAll({ ...scope, tag: [tag] }), allReports({ tag }, { signal })]);
   return {
     links: links.filter(isEditable),

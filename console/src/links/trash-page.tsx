@@ -12,6 +12,7 @@ import { nodeSettings } from '../state/node-settings.ts';
 import { route } from '../state/route.ts';
 import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
+import { workspaceOwner } from '../state/workspace.ts';
 import { OtherOwnersHint } from '../teams/switch-offers.tsx';
 import { formatTime, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
@@ -33,11 +34,11 @@ const dayMs = 86_400_000;
 
 /** Without a query, the shards list the trash, most recently deleted first. That also works without a search index. */
 async function loadTrash(search: Search, options: { signal: AbortSignal }): Promise<Api.SearchPage> {
-  const { q, limit, cursor } = search;
+  const { q, creatorId, status, limit, cursor } = search;
   if (q !== undefined) return api.searchLinks({ ...search, sort: 'relevance', includeTotal: true }, options);
   const [{ links, ...page }, counted] = await Promise.all([
-    deletedLinks({ limit, cursor }, options),
-    api.searchLinks({ status: search.status, limit: 1, includeTotal: true }, options).catch(() => undefined),
+    deletedLinks({ creatorId, limit, cursor }, options),
+    api.searchLinks({ creatorId, status, limit: 1, includeTotal: true }, options).catch(() => undefined),
   ]);
   const total = counted?.complete === true ? counted.total : undefined;
   return {
@@ -50,19 +51,23 @@ async function loadTrash(search: Search, options: { signal: AbortSignal }): Prom
 
 /** Skips empty pages, which occur if many links have expired since the last deletion. */
 async function deletedLinks(
-  { limit, cursor }: Pick<Search, 'limit' | 'cursor'>,
+  query: Pick<Search, 'creatorId' | 'limit' | 'cursor'>,
   options: { signal: AbortSignal },
 ): Promise<Api.TrashPage> {
-  const page = await api.listTrash({ limit, cursor, reason: 'deleted' }, options);
+  const page = await api.listTrash({ ...query, reason: 'deleted' }, options);
   if (page.links.length > 0 || page.nextCursor === undefined) return page;
-  return deletedLinks({ limit, cursor: page.nextCursor }, options);
+  return deletedLinks({ ...query, cursor: page.nextCursor }, options);
 }
 
 export function TrashPage(): VNode {
   const { q } = filterOf(useStore(route).params, useDomains());
-  const filter = { q, status: ['deleted'] as Api.LinkStatus[] };
-  const query = usePages(`trash ${q}`, async (page, options) => loadTrash({ ...filter, ...page }, options));
-  const selection = useSelection(q ?? '', query.data?.links ?? []);
+  const filter = { q, creatorId: workspaceOwner(), status: ['deleted'] as Api.LinkStatus[] };
+  const key = JSON.stringify(filter);
+  const query = usePages(key, async (page, options) => ({
+    ...(await loadTrash({ ...filter, ...page }, options)),
+    key,
+  }));
+  const selection = useSelection(key, query.data);
   useListPlace(query.data !== undefined);
   const restorable = selection.links.filter(isEditable);
   const subtitle = `Links that were deleted in the last ${plural(nodeSettings.historyDays, 'day')} can be restored with their short URL, clicks and history.`;
@@ -85,7 +90,7 @@ export function TrashPage(): VNode {
                 Recently deleted links appear here. Expired links stay in the link list.
               </Empty>
             ) : (
-              <div class="list">
+              <div class="list" inert={selection.isStale}>
                 <ListHeader
                   selection={selection}
                   range={query.range}

@@ -10,6 +10,8 @@ import { RenewalNotice } from '../people/renewal-notice.tsx';
 import { useDomainUpdates } from '../state/domains.ts';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
+import { allLinks } from '../state/team.ts';
+import { workspaceOwner } from '../state/workspace.ts';
 import { TeamSwitcher } from '../teams/team-switcher.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Toaster } from '../ui/toaster.tsx';
@@ -21,6 +23,8 @@ import { linkCodeAt, screenAt } from './screens.ts';
 
 export function Shell({ user }: { readonly user: Api.Session }): VNode {
   const { path } = useStore(route);
+  useStore(allLinks);
+  const owner = workspaceOwner();
   const availability = useAvailability();
   useDomainUpdates(path);
   const main = useRef<HTMLElement>(null);
@@ -39,7 +43,7 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
           <img src="logo.svg" alt="" />
           Shortlink
         </a>
-        <TeamSwitcher />
+        <TeamSwitcher owner={owner} />
         <Navigation user={user} current={current} availability={availability} />
         <AccountMenu user={user} />
       </header>
@@ -50,7 +54,7 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
           user.role === 'admin' &&
           current?.path !== '/cluster' && <CriticalBanner />}
         <AccessNotice />
-        <div key={user.creatorId} class="page stack">
+        <div key={`${user.creatorId} ${owner}`} class="page stack">
           <RenewalNotice />
           {current?.place === 'system' && <SystemTabs user={user} current={current} />}
           {code === undefined ? <Page user={user} /> : <LinkPage key={code} code={code} />}

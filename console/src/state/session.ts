@@ -5,7 +5,7 @@ import type { Api } from '@shortlink/client';
 import { api, apiFor, hasStatus } from './api.ts';
 import { recall, remember } from './storage.ts';
 import { Store } from './store.ts';
-import { recallTeam, rememberTeam, selectableTeams, team } from './team.ts';
+import { allLinks, choices, recallTeam, rememberTeam, selectableTeams, team } from './team.ts';
 
 interface SessionState {
   readonly status: 'loading' | 'failed' | 'signedOut' | 'signedIn';
@@ -62,19 +62,20 @@ export async function renewSession(): Promise<void> {
   continueAs(await currentUser());
 }
 
-/** Selects the remembered team, or else the user's only team. A session that had expired keeps its selection. */
+/** Selects the remembered choice, or else the user's only team, or else All links. A session that had expired keeps its selection. */
 async function startingUser(): Promise<Api.Session> {
   if (session.value.user !== undefined) return currentUser();
   const user = await apiFor(undefined).getSession();
   memberId = user.authentication ? user.creatorId : undefined;
   team.set(memberId === undefined ? undefined : await startingTeam(memberId));
+  allLinks.set(team.value === undefined && (memberId === undefined || recallTeam(memberId) !== choices.personal));
   if (memberId !== undefined && (team.value ?? recallTeam(memberId)) !== undefined) rememberTeam(memberId, 'tab');
   return team.value === undefined ? user : currentUser();
 }
 
 async function startingTeam(id: string): Promise<string | undefined> {
   const remembered = recallTeam(id);
-  if (remembered === '') return undefined;
+  if (remembered === choices.personal || remembered === choices.allLinks) return undefined;
   try {
     const names = selectableTeams(
       await apiFor(undefined).listTeams({}, { signal: AbortSignal.timeout(teamsTimeoutMs) }),
@@ -125,9 +126,10 @@ function isTeamDenied(error: unknown): boolean {
 }
 
 /** Acts for a team from now on, or for the user themselves. */
-export async function selectTeam(name: string | undefined): Promise<void> {
+export async function selectTeam(name: string | undefined, isAllLinks = false): Promise<void> {
   accessNotice.set(undefined);
   await actFor(name);
+  allLinks.set(isAllLinks);
   if (memberId !== undefined) rememberTeam(memberId, 'browser');
 }
 

@@ -7,14 +7,21 @@ import { Store } from './store.ts';
 
 export const team = new Store<string | undefined>(undefined);
 
-/** Returns an empty string if the member chose to act for themselves, and undefined if they have not chosen. */
+/** Whether All links is selected instead of Personal. In both cases, the console acts for the user themselves. */
+export const allLinks = new Store(false);
+
+/** The remembered choices that are no team. */
+export const choices = { personal: '', allLinks: '*' } as const;
+
+/** Returns the name of a team or one of `choices`, and undefined if the member has not chosen. */
 export function recallTeam(memberId: string): string | undefined {
   return recall(`team-${memberId}`, 'sessionStorage') ?? recall(`team-${memberId}`);
 }
 
 export function rememberTeam(memberId: string, scope: 'tab' | 'browser'): void {
-  remember(`team-${memberId}`, team.value ?? '', 'sessionStorage');
-  if (scope === 'browser') remember(`team-${memberId}`, team.value ?? '');
+  const choice = team.value ?? (allLinks.value ? choices.allLinks : choices.personal);
+  remember(`team-${memberId}`, choice, 'sessionStorage');
+  if (scope === 'browser') remember(`team-${memberId}`, choice);
 }
 
 /** Returns the names of the teams that the caller can select. A team's own key has no choice. */

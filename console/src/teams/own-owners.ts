@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 import { jobs } from '../jobs/jobs.ts';
 import { api } from '../state/api.ts';
+import { setParam } from '../state/route.ts';
 import { selectTeam } from '../state/session.ts';
 import { selectableTeams } from '../state/team.ts';
 import { useQuery } from '../state/use-query.ts';
+import { canReadAll } from '../state/workspace.ts';
 
 export interface OwnOwner {
   /** Undefined for the user themselves. */
   readonly team: string | undefined;
   readonly label: string;
+  /** Undefined for All links, and for a caller who owns no links. */
   readonly creatorId: string | undefined;
 }
+
+const allLinksChoice: OwnOwner = { team: undefined, label: 'All links', creatorId: undefined };
 
 /** Returns the owners that the user can act for: themselves, and then their teams. */
 export async function loadOwnOwners(options: { signal: AbortSignal }): Promise<readonly OwnOwner[]> {
@@ -23,8 +28,15 @@ export function useOwnOwners(): readonly OwnOwner[] | undefined {
   return useQuery('own owners', loadOwnOwners).data;
 }
 
-export async function switchTo({ team }: OwnOwner): Promise<void> {
+/** Returns the choices of the switcher. A caller who owns no links, such as the admin token, has none. */
+export function useWorkspaces(): readonly OwnOwner[] {
+  const owners = useOwnOwners()?.filter(({ creatorId }) => creatorId !== undefined) ?? [];
+  return owners.length > 0 && canReadAll() ? [...owners, allLinksChoice] : owners;
+}
+
+export async function switchTo({ team, creatorId }: OwnOwner): Promise<void> {
   // The remaining requests of an import or a bulk action would act for the other owner.
   if (jobs.value.size > 0) throw new Error('wait for the running task, or dismiss it, before you switch');
-  await selectTeam(team);
+  await selectTeam(team, creatorId === undefined);
+  for (const name of ['creator', 'page']) setParam(name);
 }

@@ -5,19 +5,17 @@ import type { VNode } from 'preact';
 import { editableScope } from '../link/editable.ts';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { apiFor } from '../state/api.ts';
-import { session } from '../state/session.ts';
+import { route } from '../state/route.ts';
 import { team } from '../state/team.ts';
 import { useQuery } from '../state/use-query.ts';
+import { canReadAll, workspaceOwner } from '../state/workspace.ts';
 import { Button } from '../ui/button.tsx';
 import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { findOwner } from './find-owner.ts';
-import { loadOwnOwners, switchTo, useOwnOwners } from './own-owners.ts';
+import { loadOwnOwners, switchTo, useOwnOwners, useWorkspaces } from './own-owners.ts';
 import type { OwnOwner } from './own-owners.ts';
 
 const offeredOwnersMax = 3;
-
-/** Only a member's reads depend on the selection. */
-const seesOneOwner = (): boolean => session.value.user?.role === 'member';
 
 interface LinkProps {
   readonly link: Api.Link;
@@ -45,7 +43,7 @@ function OwnerNotice({ link: { creatorId } }: LinkProps): VNode | null {
 /** Looks for the link among the user's other owners before it reports that there is none. */
 export function MissingLink({ code }: { readonly code: string }): VNode {
   const query = useQuery(code, async (options) => ({
-    owner: seesOneOwner() ? await findOtherOwner(code, options) : null,
+    owner: canReadAll() ? null : await findOtherOwner(code, options),
   }));
   return (
     <Loaded query={query} subject="the link">
@@ -93,16 +91,16 @@ function currentView(): string {
 
 /** Accompanies an empty list, which may have entries for another owner. */
 export function OtherOwnersHint(): VNode | null {
-  return seesOneOwner() ? <OwnersHint /> : null;
+  return workspaceOwner() === undefined || route.value.params.has('creator') ? null : <OwnersHint />;
 }
 
 function OwnersHint(): VNode | null {
-  const others = useOwnOwners()?.filter((owner) => owner.team !== team.value) ?? [];
+  const others = useWorkspaces().filter(({ creatorId }) => creatorId !== workspaceOwner());
   if (others.length === 0) return null;
   return (
     <div class="actions other-owners">
       <span class="muted">{currentView()}</span>
-      {others.slice(0, offeredOwnersMax).map((owner) => (
+      {others.slice(-offeredOwnersMax).map((owner) => (
         <Button key={owner.label} onClick={async () => switchTo(owner)}>
           Switch to {owner.label}
         </Button>

@@ -32,6 +32,12 @@ export async function chooseInAccount(page: Page, name: string): Promise<void> {
   await page.getByRole('menuitem', { name }).click();
 }
 
+export async function selectWorkspace(page: Page, name: string): Promise<void> {
+  await page.getByRole('button', { name: /^Switch team/ }).click();
+  await page.getByRole('menuitemradio', { name }).click();
+  await page.getByRole('button', { name: `Switch team: ${name}` }).waitFor();
+}
+
 async function followEntry(page: Page, name: string): Promise<void> {
   const navigation = page.getByRole('navigation', { name: 'Main' });
   await navigation.waitFor();

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
+import { session } from '../state/session.ts';
+
+/** Names the links that statistics cover, as in "the matching links of Team sales". Undefined stands for all owners. */
+export function useCoveredLinks(owner: string | undefined, isFiltered = false): string {
+  const nameOf = useOwnerNames();
+  const links = isFiltered ? 'matching links' : 'links';
+  if (owner === undefined) return isFiltered ? `the ${links}` : 'all links';
+  const isOwn = owner === session.value.user?.creatorId && teamNameOf(owner) === undefined;
+  return isOwn ? `your ${links}` : `the ${links} of ${nameOf(owner)}`;
+}
