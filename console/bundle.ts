@@ -41,7 +41,14 @@ export async function bundleConsole(): Promise<BundledConsole> {
     tsconfig: 'tsconfig.json',
     write: false,
     plugins: [separateZipWriter],
-    output: { format: 'esm', minify: true, entryFileNames: 'console.js', chunkFileNames },
+    output: {
+      format: 'esm',
+      minify: true,
+      entryFileNames: 'console.js',
+      chunkFileNames,
+      // Keeps the modules that later scripts share with the first one in that script.
+      codeSplitting: { groups: [{ name: 'main', tags: ['$initial'] }] },
+    },
   });
   const scripts = output.filter((file) => file.type === 'chunk');
   const modules = [...scripts.flatMap(({ moduleIds }) => moduleIds), ...pictureModules, fontModule];

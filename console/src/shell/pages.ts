@@ -4,8 +4,6 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { ApiKeysPage } from '../api-keys/api-keys-page.tsx';
 import { PersonalKeysPage } from '../api-keys/personal-keys-page.tsx';
-import { AuditPage } from '../audit/audit-page.tsx';
-import { BansPage } from '../bans/bans-page.tsx';
 import { OverviewPage } from '../clicks/overview-page.tsx';
 import { ClusterPage } from '../cluster/cluster-page.tsx';
 import { DomainsPage } from '../domains/domains-page.tsx';
@@ -15,9 +13,11 @@ import { DevicesPage } from '../people/devices-page.tsx';
 import { PeoplePage } from '../people/people-page.tsx';
 import { TeamsPage } from '../teams/teams-page.tsx';
 import { onDemand } from '../ui/on-demand.tsx';
-import { WebhooksPage } from '../webhooks/webhooks-page.tsx';
 import type { Screen } from './screens.ts';
 
+const AuditPage = onDemand(async () => (await import('../audit/audit-page.tsx')).AuditPage);
+const BansPage = onDemand(async () => (await import('../bans/bans-page.tsx')).BansPage);
+const WebhooksPage = onDemand(async () => (await import('../webhooks/webhooks-page.tsx')).WebhooksPage);
 const ImportExportPage = onDemand(
   async () => (await import('../import-export/import-export-page.tsx')).ImportExportPage,
 );
