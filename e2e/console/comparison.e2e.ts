@@ -55,7 +55,7 @@ test('a running campaign is compared from its launch over the same days, and can
 });
 
 test('a launch does not depend on the period, is marked as an estimate, and can be corrected', async () => {
-  await launch('december', 35, [500, 300, 200, 100, 0, 0, 70]);
+  await launch('december', 35, [500, 300, 200, 100, 1, 1, 70]);
   await launch('january', 3, [400, 300, 200, 100]);
   const route = '/overview?days=all&align=first&compareCampaign=december&compareCampaign=january';
   const page = await site.open(route, { timezoneId: 'UTC' });
@@ -67,7 +67,7 @@ test('a launch does not depend on the period, is marked as an estimate, and can 
   expect(await page.getByText('Estimate', { exact: true }).count()).toBe(2);
   await field(page, 'Launch of Campaign december').fill(dateOf(34));
   await page.reload();
-  await capture(page, 'comparison-corrected', /^600$/);
+  await capture(page, 'comparison-corrected', /^601$/);
   expect(await page.getByText('Estimate', { exact: true }).count()).toBe(1);
   await press(page, 'Estimate the launch of Campaign december');
   await expectText(page, /^1,100$/);
