@@ -11,7 +11,7 @@ import type { ClientRequest, EngineApi } from './engine/contract/engine-api.ts';
 import type { Respond } from './engine/wire/respond.ts';
 import { decodeList, encodeList } from './engine/wire/shard-payload.ts';
 import { noColdTier } from './ports/cold-tier.ts';
-import { newCreateMany } from './services/links/write/propose-links.ts';
+import { newCreateMany } from './services/links/write/create-many.ts';
 import { FakeShards, fakeDependencies } from './services/testing/fake-shards.ts';
 
 const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };

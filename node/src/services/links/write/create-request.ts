@@ -3,6 +3,7 @@
 import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { WithActors } from '../../../core/statemachine/commands/base/actors.ts';
 import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
 import type { Caller } from '../../shared/dependencies.ts';
 import type { NewLink } from '../fields/link-fields.ts';
 import type { SavedLink } from './link-warnings.ts';
@@ -27,6 +28,11 @@ export type CreateOutcome =
 
 /** Called once per request, with the request's index and outcome. */
 export type Settle = (index: number, outcome: CreateOutcome) => void;
+
+export interface CreateCall {
+  readonly options: CallOptions;
+  readonly settle: Settle;
+}
 
 export interface IndexedLink {
   /** The index of the request, for `settle`. */

@@ -15,13 +15,13 @@ import { claimPending, idInUse } from '../external-ids/id-claims.ts';
 import { claimMs, recordIdOf, useIdRecords } from '../external-ids/id-records.ts';
 import type { IdRecord, KeptLink, OwnedId } from '../external-ids/id-records.ts';
 import { visibleDifferences } from '../reuse/link-identity.ts';
-import type { CheckedRequest, CreateOutcome, LinkWithCommand } from './create-request.ts';
+import type { CheckedRequest, CreateCall, CreateOutcome, LinkWithCommand, Settle } from './create-request.ts';
 import { routedFreely } from './create-routing.ts';
 import { withWarnings } from './link-warnings.ts';
 import { codesExhausted, drawnCode } from './new-aliases.ts';
 import type { CreateContext } from './new-links.ts';
+import { proposeLinks } from './propose-links.ts';
 import { withChosenCode } from './reuse-links.ts';
-import type { ReuseCall } from './reuse-links.ts';
 
 type Item = OwnedId & { readonly request: LinkWithCommand };
 
@@ -33,7 +33,7 @@ export function isIdentified(request: CheckedRequest): request is LinkWithComman
 export async function findOrCreate(
   context: CreateContext,
   requests: readonly LinkWithCommand[],
-  call: ReuseCall,
+  call: CreateCall,
 ): Promise<void> {
   const items = requests.map((request) => {
     const { creatorId, attributes } = request.command;
@@ -45,8 +45,8 @@ export async function findOrCreate(
   await Promise.all(Array.from(groups.values(), async (same) => complete(context, same, call)));
 }
 
-async function complete(context: CreateContext, items: readonly Item[], call: ReuseCall): Promise<void> {
-  const { options, settle, create } = call;
+async function complete(context: CreateContext, items: readonly Item[], call: CreateCall): Promise<void> {
+  const { options, settle } = call;
   let open = items;
   for (let round = 0; open.length > 0; round++) {
     const steps = await useIdRecords(context, open, options, (record, item) =>
@@ -65,10 +65,11 @@ async function complete(context: CreateContext, items: readonly Item[], call: Re
       if (link.code === undefined || round === 0) mayRetry.add(index);
     }
     const lost = new Set<number>();
-    await create(creates, (index, outcome) => {
+    const settleUnlessLost: Settle = (index, outcome) => {
       if (!outcome.ok && outcome.error.kind === 'conflict' && mayRetry.has(index)) lost.add(index);
       else settle(index, outcome);
-    });
+    };
+    await proposeLinks(context, creates, { options, settle: settleUnlessLost });
     open = open.filter(({ request }) => lost.has(request.index));
   }
 }

@@ -5,9 +5,9 @@ import { actorAt } from '../../../core/statemachine/commands/base/actors.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
 import { newLinksService } from '../links.ts';
+import { newCreateMany } from './create-many.ts';
+import type { CreateMany } from './create-many.ts';
 import type { CreateRequest, CreateOutcome } from './create-request.ts';
-import { newCreateMany } from './propose-links.ts';
-import type { CreateMany } from './propose-links.ts';
 
 const policy = {
   destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() },

@@ -22,39 +22,21 @@ import { freshLink } from '../../../core/statemachine/rows/link.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap, shardOfCommand } from '../../shared/find-shard.ts';
-import { requestKey } from '../../shared/idempotency-keys.ts';
 import { asServiceError, asUnknownOutcome, failureOf } from '../../shared/result-errors.ts';
-import { domainOfNewLink, requireDomain } from '../fields/link-domains.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
-import type { LinkPolicy } from '../fields/link-fields.ts';
-import { withPasswordHash } from '../fields/passwords.ts';
-import { LinkFinder } from '../reuse/link-finder.ts';
-import type { FinderDependencies } from '../reuse/link-finder.ts';
 import type {
   CheckedRequest,
+  CreateCall,
   CreateOutcome,
-  CreateRequest,
   IndexedLink,
   LinkWithCommand,
   Settle,
 } from './create-request.ts';
-import { rerouted, routedByKey, routedFreely } from './create-routing.ts';
-import { findOrCreate, isIdentified } from './identified-links.ts';
+import { rerouted, routedFreely } from './create-routing.ts';
 import { withWarnings } from './link-warnings.ts';
 import { codesExhausted, createsAlias, withRecordedAliases } from './new-aliases.ts';
-import { checkNewLink, createLinkCommand, createLinksCommand } from './new-links.ts';
+import { createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
-import { spellingWarnings, withSpellingWarning } from './other-spellings.ts';
-import { reuseOrCreate } from './reuse-links.ts';
-import type { ReuseContext } from './reuse-links.ts';
-import { creationErrors } from './write-rules.ts';
-
-/**
- * Creates links for any number of requests, using few proposals. Each request succeeds or fails independently. `settle`
- * is called as soon as a request's proposal completes, so a slow shard delays only its own links. The promise is
- * rejected only if there is a bug.
- */
-export type CreateMany = (requests: readonly CreateRequest[], options: CallOptions, settle: Settle) => Promise<void>;
 
 /** This many links take about a millisecond to apply. A larger log entry would delay all other work on the node. */
 const linksPerProposalMax = 256;
@@ -68,129 +50,21 @@ const redrawsMax = 8;
  */
 const codeLengthSpan = 256;
 
-export function newCreateMany(dependencies: FinderDependencies, policy: LinkPolicy): CreateMany {
-  const context = { ...dependencies, policy, finder: new LinkFinder(dependencies, policy) };
-  return async (requests, { deadlineMs }, settle) => {
-    const all = requests.map((request, index) => ({ index, request }));
-    // Password hashing is slow, so each link with a password is proposed separately and does not delay the other links.
-    const protectedLinks = all
-      .filter(({ request }) => request.link.password !== undefined)
-      .map(async ({ index, request }) => {
-        const { link: requested, row } = request;
-        const link = await withPasswordHash(context, requested, request, `${row ?? 0} ${requested.url}`).catch(
-          (error: unknown) => settle(index, { ok: false, error: asServiceError(error) }),
-        );
-        if (link !== undefined)
-          await createAll(context, [{ index, request: { ...request, link } }], { deadlineMs }, settle);
-      });
-    const others = protectedLinks.length === 0 ? all : all.filter(({ request }) => request.link.password === undefined);
-    await Promise.all([createAll(context, others, { deadlineMs }, settle), ...protectedLinks]);
-  };
-}
-
-type IndexedRequests = readonly { readonly index: number; readonly request: CreateRequest }[];
-
-async function createAll(
-  context: ReuseContext,
-  requests: IndexedRequests,
-  options: CallOptions,
-  settle: Settle,
-): Promise<void> {
-  const checked = checkRequests(context, requests, settle);
-  const hasDomains = checked.some(({ link }) => domainOfNewLink(link) !== undefined);
-  const known = hasDomains ? await inKnownDomains(context, checked, options, settle) : checked;
-  const errors = await creationErrors(context, known, options);
-  const permitted = known.filter(({ index }, i) => {
-    const error = errors[i];
-    if (error !== undefined) settle(index, { ok: false, error });
-    return error === undefined;
-  });
-  const warned = context.policy.caseInsensitiveDomains?.size
-    ? await warnOfSpellings(context, permitted, options, settle)
-    : settle;
-  const create = (some: readonly CheckedRequest[], onOutcome: Settle): Promise<unknown> =>
-    Promise.all(groupLinks(context, some).map((units) => propose(context, { units, options, redraws: 0 }, onOutcome)));
-  if (permitted.some(mayExist)) {
-    const call = { options, settle: warned, create };
-    const ordinary = permitted.filter((request) => !mayExist(request));
-    const reusing = permitted.filter((request) => request.link.reuse === true && !isIdentified(request));
-    await Promise.all([
-      create(ordinary, warned),
-      reuseOrCreate(context, reusing, call),
-      findOrCreate(context, permitted.filter(isIdentified), call),
-    ]);
-  } else {
-    await create(permitted, warned);
-  }
-}
-
-async function warnOfSpellings(
-  context: CreateContext,
-  requests: readonly CheckedRequest[],
-  options: CallOptions,
-  settle: Settle,
-): Promise<Settle> {
-  const codes = requests.map(({ link }) => link.code);
-  const warnings = await spellingWarnings(context, codes, options);
-  return (index, outcome) =>
-    settle(index, outcome.ok ? { ok: true, link: withSpellingWarning(outcome.link, warnings) } : outcome);
-}
-
-function mayExist(request: CheckedRequest): boolean {
-  return request.link.reuse === true || isIdentified(request);
-}
-
 /** A command and the links that it creates. */
 interface Unit {
   readonly command: (CreateLink | CreateLinks) & WithActors;
   readonly links: readonly CheckedRequest[];
 }
 
-/** Settles the invalid requests and returns the others. */
-function checkRequests(context: CreateContext, requests: IndexedRequests, settle: Settle): CheckedRequest[] {
-  const checked: CheckedRequest[] = [];
-  for (const { index, request } of requests) {
-    const { link: requested, idempotencyKey, near, row = 0, actor } = request;
-    try {
-      // Throws if the cluster has not formed yet.
-      currentMap(context.shards);
-      const link = checkNewLink(context, requested, actor);
-      if (isPlain(link) && idempotencyKey === undefined) {
-        checked.push({ index, link, actor });
-      } else {
-        const key = requestKey({ idempotencyKey, actor }, context.random);
-        let create = createLinkCommand(context, link, key, row);
-        if (create.generated)
-          create = idempotencyKey === undefined ? routedFreely(context, create) : routedByKey(context, create, near);
-        const command = { ...create, actors: actorsOf([actor]) };
-        checked.push({ index, link, actor, command });
-      }
-    } catch (error) {
-      settle(index, { ok: false, error: asServiceError(error) });
-    }
-  }
-  return checked;
-}
-
-/** Settles the requests whose domain does not exist, and returns the others. */
-async function inKnownDomains(
+/** Creates links that have passed all checks, without looking for existing ones. */
+export async function proposeLinks(
   context: CreateContext,
-  requests: readonly CheckedRequest[],
-  options: CallOptions,
-  settle: Settle,
-): Promise<CheckedRequest[]> {
-  const rejected = new Set<CheckedRequest>();
-  for (const [domain, same] of Map.groupBy(requests, ({ link }) => domainOfNewLink(link))) {
-    try {
-      if (domain !== undefined) await requireDomain(context.shards, domain, options);
-    } catch (error) {
-      for (const request of same) {
-        rejected.add(request);
-        settle(request.index, { ok: false, error: asServiceError(error) });
-      }
-    }
-  }
-  return requests.filter((request) => !rejected.has(request));
+  links: readonly CheckedRequest[],
+  { options, settle }: CreateCall,
+): Promise<void> {
+  await Promise.all(
+    groupLinks(context, links).map((units) => propose(context, { units, options, redraws: 0 }, settle)),
+  );
 }
 
 /** Divides the links into proposals, each for one shard. */
@@ -215,7 +89,8 @@ function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): U
   ];
 }
 
-function isPlain({ code, domain, attributes, url }: CheckedLink): boolean {
+/** A plain link can share a `createLinks` command. */
+export function isPlain({ code, domain, attributes, url }: CheckedLink): boolean {
   return (code ?? domain ?? attributes) === undefined && !isAliasUrl(url);
 }
 

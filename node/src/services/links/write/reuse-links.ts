@@ -4,34 +4,27 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { splitCode } from '@shortlink/common/domains.ts';
 import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
-import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { requestKey } from '../../shared/idempotency-keys.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { derivedCodesMax } from '../reuse/link-finder.ts';
 import type { LinkFinder } from '../reuse/link-finder.ts';
 import type { WantedLink } from '../reuse/link-identity.ts';
-import type { CheckedRequest, Settle } from './create-request.ts';
+import type { CheckedRequest, CreateCall, Settle } from './create-request.ts';
 import { withWarnings } from './link-warnings.ts';
 import { createLinkCommand } from './new-links.ts';
 import type { CreateContext } from './new-links.ts';
+import { proposeLinks } from './propose-links.ts';
 
 export interface ReuseContext extends CreateContext {
   readonly finder: LinkFinder;
-}
-
-export interface ReuseCall {
-  readonly options: CallOptions;
-  readonly settle: Settle;
-  /** Creates links without looking for existing ones. */
-  readonly create: (requests: readonly CheckedRequest[], settle: Settle) => Promise<unknown>;
 }
 
 /** The requests must have passed the checks of an ordinary create, so that a ban also applies to an existing link. */
 export async function reuseOrCreate(
   context: ReuseContext,
   requests: readonly CheckedRequest[],
-  { options, settle, create }: ReuseCall,
+  { options, settle }: CreateCall,
 ): Promise<void> {
   let open = requests;
   // Each lost race uses up one code of the sequence.
@@ -57,10 +50,11 @@ export async function reuseOrCreate(
         creates.push(request);
       }
     }
-    await create(creates, (index, outcome) => {
+    const settleUnlessLost: Settle = (index, outcome) => {
       if (!outcome.ok && outcome.error.kind === 'conflict' && mayRetry.has(index)) lost.add(index);
       else settle(index, outcome);
-    });
+    };
+    await proposeLinks(context, creates, { options, settle: settleUnlessLost });
     open = open.filter(({ index }) => lost.has(index));
   }
 }
