@@ -22,37 +22,36 @@ services:
           (umask 077 && head -c 32 /dev/urandom | sha256sum | cut -d ' ' -f 1 > /data/admin-token)
         fi
         exec shortlink node
+    env_file: [defaults.env]
     environment:
-      SHORTLINK_NODE_NAME: one
-      SHORTLINK_DATA_DIR: /data/node
-      SHORTLINK_CLUSTER_INITIAL_NODES: one=127.0.0.1:8083
+      - SHORTLINK_NODE_NAME=one
+      - SHORTLINK_DATA_DIR=/data/node
+      - SHORTLINK_CLUSTER_INITIAL_NODES=one=127.0.0.1:8083
       # An empty node does not start beside earlier backups. Exiting lets `docker compose up` report that at once.
-      SHORTLINK_CLUSTER_EXIT_IF_BLOCKED: 'true'
-      # Set the BACKUP_ variables in .env. In an env_file, podman-compose would not take them from there.
-      SHORTLINK_OBJECT_STORE_URL: file:///data/objects
-      SHORTLINK_BACKUP_URL: ${BACKUP_URL:-file:///backups}
-      SHORTLINK_BACKUP_ENDPOINT: ${BACKUP_ENDPOINT:-}
-      SHORTLINK_BACKUP_REGION: ${BACKUP_REGION:-}
-      SHORTLINK_BACKUP_ALLOW_OTHER_CLUSTERS: ${BACKUP_ALLOW_OTHER_CLUSTERS:-false}
-      AWS_ACCESS_KEY_ID: ${BACKUP_ACCESS_KEY_ID:-}
-      AWS_SECRET_ACCESS_KEY: ${BACKUP_SECRET_ACCESS_KEY:-}
-      GOOGLE_CREDENTIALS: ${BACKUP_GOOGLE_CREDENTIALS:-}
-      AZURE_STORAGE_KEY: ${BACKUP_AZURE_STORAGE_KEY:-}
-      # Half of the backup interval, so that every daily backup is verified.
-      SHORTLINK_BACKUP_VERIFY_INTERVAL_MS: 12h
-      SHORTLINK_PEER_ADDRESS: 127.0.0.1:8083
-      SHORTLINK_API_ADDRESS: 0.0.0.0:8081
-      SHORTLINK_LIVE_ADDRESS: 0.0.0.0:8084
-      SHORTLINK_AUTH_ADMIN_TOKEN_FILE: /data/admin-token
-      SHORTLINK_LINKS_PUBLIC_URL: https://${LINKS_HOST:-localhost}
+      - SHORTLINK_CLUSTER_EXIT_IF_BLOCKED=true
+      # These take precedence over any env_file, so each gets the name that the node reads only if it is set in .env.
+      # They cannot be in defaults.env, where podman-compose would not take them from .env.
+      - ${BACKUP_URL:+SHORTLINK_}BACKUP_URL=${BACKUP_URL:-}
+      - ${BACKUP_ENDPOINT:+SHORTLINK_}BACKUP_ENDPOINT=${BACKUP_ENDPOINT:-}
+      - ${BACKUP_REGION:+SHORTLINK_}BACKUP_REGION=${BACKUP_REGION:-}
+      - ${BACKUP_ALLOW_OTHER_CLUSTERS:+SHORTLINK_}BACKUP_ALLOW_OTHER_CLUSTERS=${BACKUP_ALLOW_OTHER_CLUSTERS:-}
+      - ${BACKUP_ACCESS_KEY_ID:+AWS_}ACCESS_KEY_ID=${BACKUP_ACCESS_KEY_ID:-}
+      - ${BACKUP_SECRET_ACCESS_KEY:+AWS_}SECRET_ACCESS_KEY=${BACKUP_SECRET_ACCESS_KEY:-}
+      - ${BACKUP_GOOGLE_CREDENTIALS:+GOOGLE_}CREDENTIALS=${BACKUP_GOOGLE_CREDENTIALS:-}
+      - ${BACKUP_AZURE_STORAGE_KEY:+AZURE_}STORAGE_KEY=${BACKUP_AZURE_STORAGE_KEY:-}
+      - SHORTLINK_PEER_ADDRESS=127.0.0.1:8083
+      - SHORTLINK_API_ADDRESS=0.0.0.0:8081
+      - SHORTLINK_LIVE_ADDRESS=0.0.0.0:8084
+      - SHORTLINK_AUTH_ADMIN_TOKEN_FILE=/data/admin-token
+      - SHORTLINK_LINKS_PUBLIC_URL=https://${LINKS_HOST:-localhost}
       # The node publishes no port, and Caddy replaces the X-Forwarded-For header of visitors.
-      SHORTLINK_REDIRECT_TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7
+      - SHORTLINK_REDIRECT_TRUSTED_PROXIES=10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7
       # Caddy keeps idle connections for two minutes.
-      SHORTLINK_CONNECTIONS_IDLE_TIMEOUT_MS: 150s
+      - SHORTLINK_CONNECTIONS_IDLE_TIMEOUT_MS=150s
       # There is no other node to move traffic to.
-      SHORTLINK_SHUTDOWN_LAME_DUCK_MS: '0'
-      SHORTLINK_API_PUBLIC_URL: https://${CONSOLE_HOST:-console.localhost}
-      SHORTLINK_API_COMPATIBILITY: ${API_COMPATIBILITY:-}
+      - SHORTLINK_SHUTDOWN_LAME_DUCK_MS=0
+      - SHORTLINK_API_PUBLIC_URL=https://${CONSOLE_HOST:-console.localhost}
+      - SHORTLINK_API_COMPATIBILITY=${API_COMPATIBILITY:-}
       # Single sign-on (docs/sign-in.md): copy these settings and the volume below into compose.override.yaml. Register
       # the redirect URI https://CONSOLE_HOST/api/v1/session:callback with your provider.
       # SHORTLINK_OIDC_ISSUER: https://id.example.com/realms/company

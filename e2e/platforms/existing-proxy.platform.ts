@@ -91,7 +91,7 @@ async function checkInstallation(proxies: readonly RunningProxy[], token: string
 test('Compose without Caddy serves links under a path through both proxies, and makes backups', async ({ skip }) => {
   await using stack = new AsyncDisposableStack();
   const { directory, name, proxies, shell } = await prepareMachine(stack);
-  for (const file of ['compose.yaml', 'without-caddy.yaml'])
+  for (const file of ['compose.yaml', 'without-caddy.yaml', 'defaults.env'])
     copyFileSync(join(root, 'deploy/compose', file), join(directory, file));
   stack.defer(async () => {
     // The backups belong to the container's user.

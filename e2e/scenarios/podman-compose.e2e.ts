@@ -20,10 +20,15 @@ esac
 `;
 
 /** Returns the arguments with which each container is created. */
-async function containersWith(dotEnv: string): Promise<readonly (readonly string[])[]> {
+async function containersWith(dotEnv: string, ownEnv?: string): Promise<readonly (readonly string[])[]> {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-podman-'));
   const { path: cwd } = folder;
-  copyFileSync(join(root, 'deploy/compose/compose.yaml'), join(cwd, 'compose.yaml'));
+  for (const name of ['compose.yaml', 'defaults.env'])
+    copyFileSync(join(root, 'deploy/compose', name), join(cwd, name));
+  if (ownEnv !== undefined) {
+    writeFileSync(join(cwd, 'own.env'), ownEnv);
+    writeFileSync(join(cwd, 'compose.override.yaml'), 'services: { node: { env_file: [own.env] } }');
+  }
   writeFileSync(join(cwd, '.env'), dotEnv);
   writeFileSync(join(cwd, 'podman'), recorder, { mode: 0o755 });
   const args = ['-m', 'podman_compose', '--podman-path', join(cwd, 'podman'), 'up', '--no-start', '--no-build'];
@@ -40,24 +45,32 @@ function containerOf(containers: readonly (readonly string[])[], service: string
   );
 }
 
-it('under podman-compose, the bucket in .env reaches the node', { timeout: 300_000 }, async ({ skip }) => {
-  const unavailable = await podmanCompose.install();
-  skip(unavailable !== undefined, unavailable);
-  const variables = [
-    ['BACKUP_URL', 'SHORTLINK_BACKUP_URL', 's3://bucket/prefix'],
-    ['BACKUP_ENDPOINT', 'SHORTLINK_BACKUP_ENDPOINT', 'https://s3.example.com'],
-    ['BACKUP_REGION', 'SHORTLINK_BACKUP_REGION', 'eu-west-1'],
-    ['BACKUP_ALLOW_OTHER_CLUSTERS', 'SHORTLINK_BACKUP_ALLOW_OTHER_CLUSTERS', 'true'],
-    ['BACKUP_ACCESS_KEY_ID', 'AWS_ACCESS_KEY_ID', 'id'],
-    ['BACKUP_SECRET_ACCESS_KEY', 'AWS_SECRET_ACCESS_KEY', 'secret'],
-    ['BACKUP_GOOGLE_CREDENTIALS', 'GOOGLE_CREDENTIALS', '{"type": "service_account"}'],
-    ['BACKUP_AZURE_STORAGE_KEY', 'AZURE_STORAGE_KEY', 'key=='],
-  ] as const;
-  const containers = await containersWith(variables.map(([name, , value]) => `${name}='${value}'\n`).join(''));
-  const expected = variables.map(([, name, value]) => `${name}=${value}`);
-  expect(containerOf(containers, 'node')).toEqual(expect.arrayContaining(expected));
-  expect(containerOf(await containersWith(''), 'node')).toContain('SHORTLINK_BACKUP_URL=file:///backups');
-  // Podman does not assume Docker Hub for short names.
-  for (const service of ['caddy', 'backup-directory'])
-    expect(containerOf(containers, service)).toContainEqual(expect.stringMatching(/^docker\.io\/library\/caddy:/));
-});
+it(
+  'under podman-compose, the bucket in .env or in an own env_file reaches the node',
+  { timeout: 300_000 },
+  async ({ skip }) => {
+    const unavailable = await podmanCompose.install();
+    skip(unavailable !== undefined, unavailable);
+    const variables = [
+      ['BACKUP_URL', 'SHORTLINK_BACKUP_URL', 's3://bucket/prefix'],
+      ['BACKUP_ENDPOINT', 'SHORTLINK_BACKUP_ENDPOINT', 'https://s3.example.com'],
+      ['BACKUP_REGION', 'SHORTLINK_BACKUP_REGION', 'eu-west-1'],
+      ['BACKUP_ALLOW_OTHER_CLUSTERS', 'SHORTLINK_BACKUP_ALLOW_OTHER_CLUSTERS', 'true'],
+      ['BACKUP_ACCESS_KEY_ID', 'AWS_ACCESS_KEY_ID', 'id'],
+      ['BACKUP_SECRET_ACCESS_KEY', 'AWS_SECRET_ACCESS_KEY', 'secret'],
+      ['BACKUP_GOOGLE_CREDENTIALS', 'GOOGLE_CREDENTIALS', '{"type": "service_account"}'],
+      ['BACKUP_AZURE_STORAGE_KEY', 'AZURE_STORAGE_KEY', 'key=='],
+    ] as const;
+    const containers = await containersWith(variables.map(([name, , value]) => `${name}='${value}'\n`).join(''));
+    const expected = variables.map(([, name, value]) => `${name}=${value}`);
+    expect(containerOf(containers, 'node')).toEqual(expect.arrayContaining(expected));
+    expect(containerOf(await containersWith(''), 'node')).toContain('SHORTLINK_BACKUP_URL=file:///backups');
+    // The last value of a variable applies.
+    const own = variables.map(([, name]) => `${name}=own`);
+    const overridden = containerOf(await containersWith('', own.join('\n')), 'node');
+    expect(variables.map(([, name]) => overridden.findLast((one) => one.startsWith(`${name}=`)))).toEqual(own);
+    // Podman does not assume Docker Hub for short names.
+    for (const service of ['caddy', 'backup-directory'])
+      expect(containerOf(containers, service)).toContainEqual(expect.stringMatching(/^docker\.io\/library\/caddy:/));
+  },
+);
