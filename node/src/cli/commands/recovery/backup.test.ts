@@ -126,16 +126,20 @@ it('backup create fails with its job, and so does backup status until the next b
   for (const name of ['create', 'status']) expect(await backup(name)).toMatchObject({ exitCode: 0 });
 });
 
-it('backup status fails if a second cluster in the object store makes the restore ambiguous', async () => {
-  const { backup, chunks } = await start();
-  await backup('create');
-  const other = await ChunkCluster.start({ nodes: 1, seed: 77, bucket: chunks.bucket });
-  other.cluster.nowMs = chunks.cluster.nowMs + 3_600_000;
-  await runFor(other);
-  chunks.cluster.nowMs += 11 * 60_000;
-  const err = expect.stringMatching(/needs --cluster .* multiple clusters/) as unknown;
-  expect(await backup('status')).toMatchObject({ exitCode: 1, err });
-});
+it.each([1, -1])(
+  'backup status fails beside a second cluster, whichever has the last checkpoint (%i)',
+  async (sign) => {
+    const { backup, chunks } = await start();
+    await backup('create');
+    const other = await ChunkCluster.start({ nodes: 1, seed: 77, bucket: chunks.bucket });
+    other.cluster.nowMs = chunks.cluster.nowMs + sign * 3_600_000;
+    await runFor(other);
+    if (sign < 0) await backup('create');
+    chunks.cluster.nowMs += 11 * 60_000;
+    const err = expect.stringMatching(/needs --cluster .* multiple clusters/) as unknown;
+    expect(await backup('status')).toMatchObject({ exitCode: 1, err });
+  },
+);
 
 it('backup delete needs exactly one selection, and spares other clusters until it has a backup', async () => {
   const { backup } = await start();

@@ -10,6 +10,8 @@ import { RebuildError } from '../../restore/rebuild-context.ts';
 /** The check lists the whole object store, and the operator and the console poll the status. */
 const reuseMs = { success: detectionMs, failure: 60_000 };
 
+const remedy = 'give each cluster a prefix of its own, and remove the objects of one that has stopped for good';
+
 /** Checks, for status requests, that a restore from the object store would choose the running cluster. */
 export class SourceCheck {
   readonly #context: ChunkContext;
@@ -36,11 +38,13 @@ export class SourceCheck {
   async #check(clusterId: ClusterId): Promise<void> {
     const advice = `a restore from the object store needs --cluster ${clusterId}`;
     try {
-      const chosen = await chooseCluster(this.#context, undefined, clusterId);
+      // Among several current clusters, a restore may take the one with the last checkpoint, which any write can change.
+      const chosen = await chooseCluster(this.#context, undefined);
       this.#warning =
         chosen.clusterId === clusterId ? undefined : `${advice}, because it would choose cluster ${chosen.clusterId}`;
     } catch (error) {
-      if (error instanceof RebuildError) this.#warning = `${advice}, because ${error.message.split(/[;\n]/, 1).join()}`;
+      if (error instanceof RebuildError)
+        this.#warning = `${advice}, because ${error.message.split(/[;\n]/, 1).join()}; ${remedy}`;
       else if (error instanceof ObjectStoreError) this.#warning = `cannot list the object store: ${error.message}`;
       else throw error;
     }
