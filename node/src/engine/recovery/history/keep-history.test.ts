@@ -194,6 +194,27 @@ it('the other history stays restorable for the retention window, and is then del
   expect(await restoredValues(bucket)).toEqual(['shared', 'kept']);
 });
 
+it('a restored cluster deletes the history that its source has saved, unless it was restored from it', async () => {
+  const work = { window: { lengthMs: 2 * 3_600_000, graceMs: 0, sweepEveryMs: 1000 } };
+  for (const restoresSaved of [false, true]) {
+    const { start, bucket } = await fork({ nodes: 1, work });
+    const chunks = await start();
+    await runFor(chunks);
+    const kept = await keep(chunks);
+    const saved = defined(kept.state === 'kept' ? kept.savedCluster : undefined, 'the saved history');
+    const options = restoresSaved ? { cluster: saved, again: true, adopt: true } : {};
+    const { platters, report } = await rebuildInMemory(rebuildContext(bucket, chunks.cluster.nowMs), 1, options);
+    const restored = await ChunkCluster.start({ nodes: 1, bucket, platters, work });
+    restored.cluster.nowMs = chunks.cluster.nowMs + 3_600_000;
+    await runFor(restored);
+    expect(namesIn(bucket, `${saved}/`)).not.toEqual([]);
+    restored.cluster.nowMs += 2 * 3_600_000;
+    await runFor(restored);
+    expect(namesIn(bucket, `${saved}/`).length > 0).toBe(restoresSaved);
+    expect(namesIn(bucket, `${report.from}/manifests/`)).not.toEqual([]);
+  }
+});
+
 it('an interrupted command does not replace the saved history with what remains of it (M-I22)', async () => {
   const window = { lengthMs: 3_600_000, graceMs: 0, sweepEveryMs: 1000 };
   const { start, bucket } = await fork({ nodes: 1, work: { window } });

@@ -15,8 +15,9 @@ import {
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import { retentionMs } from '../../../core/backup/retention-window.ts';
 import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
-import { clusterPrefix, nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
+import { clusterOfName, clusterPrefix, nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { clusterIdFrom } from '../../cluster/cluster-ids.ts';
 import { BackgroundWork } from '../../cold/base/background-work.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
@@ -24,14 +25,18 @@ import type { NodeRole } from '../../cold/base/node-role.ts';
 import { copyObject } from '../../cold/object-store/copy-object.ts';
 import { listObjects, listSequence, putDocument } from '../../cold/object-store/documents.ts';
 import { damageIn, readDocumentOrError } from '../backup/damage.ts';
+import { hasManifest } from '../backup/find-clusters.ts';
+import { isSuperseded } from '../restore/choose-source.ts';
 import { readBackup } from '../restore/read-backup.ts';
 import type { StoredShard } from '../restore/read-backup.ts';
 import { RebuildError } from '../restore/rebuild-context.ts';
 
 const call = { timeoutMs: 20_000 };
 const sweepEveryMs = 60 * 60_000;
+/** How many timelines of a replaced cluster are tried. Each `keep-history` adds one. */
+const timelinesMax = 1000;
 
-/** The ID is derived, so that an interrupted save resumes, and a sweep needs no list of the saved histories. */
+/** The ID is derived, so that an interrupted save resumes, and a sweep can tell a saved history from a replaced cluster. */
 function savedIdOf({ codec }: ChunkContext, clusterId: ClusterId, timeline: number): ClusterId {
   return clusterIdFrom(codec.sha256Of(utf8(`${clusterId} ${timeline}`)));
 }
@@ -90,11 +95,25 @@ async function saveShard(
   await putDocument(context, name, { ...checkpoint, ...header, parts: checkpoint.parts.map(moved) });
 }
 
+interface SavedHistory {
+  readonly clusterId: ClusterId;
+  /** The cluster that saved it. */
+  readonly by: ClusterId;
+}
+
+/** A bucket that others share may deny the listing of all its clusters. */
+function noneIfDenied(error: unknown): readonly SavedHistory[] {
+  if (error instanceof ObjectStoreError && error.kind === 'denied') return [];
+  throw error;
+}
+
 /** Deletes the saved histories that have left the retention window, while this node leads the meta group. */
 export class SavedHistorySweep {
   readonly #context: ChunkContext;
   readonly #work: BackgroundWork;
   #dueAtMs = -Infinity;
+  /** The histories that the clusters before a restore have saved. The object store is listed for them only once. */
+  #inherited: readonly SavedHistory[] | undefined;
 
   constructor(context: ChunkContext) {
     this.#context = context;
@@ -107,21 +126,46 @@ export class SavedHistorySweep {
 
   round({ clusterId, map, terms, isClockTrusted }: NodeRole): void {
     const { clock, history } = this.#context;
-    if (history.timeline === 0 || !terms.has(metaShardId) || clock.monotonicMs() < this.#dueAtMs) return;
+    const isRestored = map.policy.rebuilt !== undefined;
+    if ((history.timeline === 0 && !isRestored) || !terms.has(metaShardId) || clock.monotonicMs() < this.#dueAtMs)
+      return;
     if (!isClockTrusted || isRetentionHeld(map, clock.nowMs())) return;
     this.#dueAtMs = clock.monotonicMs() + sweepEveryMs;
     this.#work.start('deleting expired histories', async () => {
       for (let timeline = 0; timeline < history.timeline; timeline++)
-        await this.#deleteIfExpired(clusterId, savedIdOf(this.#context, clusterId, timeline));
+        await this.#deleteIfExpired(clusterId, {
+          clusterId: savedIdOf(this.#context, clusterId, timeline),
+          by: clusterId,
+        });
+      this.#inherited ??= isRestored ? await this.#findInherited(clusterId).catch(noneIfDenied) : [];
+      for (const saved of this.#inherited) await this.#deleteIfExpired(clusterId, saved);
     });
   }
 
-  async #deleteIfExpired(own: ClusterId, clusterId: ClusterId): Promise<void> {
+  /** Looks for markers instead of manifests, because an interrupted deletion has removed those. */
+  async #findInherited(own: ClusterId): Promise<readonly SavedHistory[]> {
+    const context = this.#context;
+    const found: SavedHistory[] = [];
+    for await (const { name } of listObjects(context, '')) {
+      const clusterId = clusterOfName(name);
+      if (clusterId === undefined || name !== supersededName(clusterId)) continue;
+      const marker = await readDocumentOrError(context, { kind: 'superseded', clusterId, name });
+      if (marker instanceof Error || marker.by === own) continue;
+      const { by } = marker;
+      const savedIds = Array.from({ length: timelinesMax }, (_, timeline) => savedIdOf(context, by, timeline));
+      if (!savedIds.includes(clusterId)) continue;
+      const isOrphaned = (await isSuperseded(context, by)) || !(await hasManifest(context.objects, by));
+      if (isOrphaned) found.push({ clusterId, by });
+    }
+    return found;
+  }
+
+  async #deleteIfExpired(own: ClusterId, { clusterId, by }: SavedHistory): Promise<void> {
     const context = this.#context;
     const markerName = supersededName(clusterId);
     const marker = await readDocumentOrError(context, { kind: 'superseded', clusterId, name: markerName });
     // A restore replaces the marker, and may have adopted the chunks.
-    if (marker instanceof Error || marker.by !== own) return;
+    if (marker instanceof Error || marker.by !== by) return;
     const manifests = await listSequence(context, clusterManifestPrefix(clusterId));
     // An age counts only as far as the clocks of both the store and this node confirm it.
     const nowMs = Math.min(context.clock.nowMs(), await context.storeClock.nowMs(own, manifests));

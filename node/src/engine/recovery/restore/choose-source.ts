@@ -119,7 +119,7 @@ export async function supersedeCluster(
   const { from, to, toUrl: target = '', random, clock } = context;
   if (options.takeOver !== true) await assertStopped(context, clusterId);
   // The marker of a cluster that was only replaced gives way to one that records its first restore.
-  if (!options.again && (await isSuperseded(from, clusterId)) && !(await needsAgain(from, clusterId)))
+  if ((await isSuperseded(from, clusterId)) && !(await needsAgain(from, clusterId)))
     await from.objects.delete(supersededName(clusterId), { timeoutMs: listTimeoutMs });
   const by = mintClusterId(random);
   const marker = { kind: 'superseded', version: documentVersion, clusterId, by, atMs: clock.nowMs() } as const;

@@ -73,6 +73,28 @@ it('the backups of a replaced cluster are kept for that cluster’s own retentio
   expect(await own.names()).toEqual(['own', 'late', 'early']);
 });
 
+it.each([
+  [{ early: 4, late: 3 }, ['own', 'late']],
+  [{ early: 9, late: 3 }, ['own', 'late', 'early']],
+  [{ early: 1.5, late: 0.9 }, ['own', 'late', 'early']],
+])('without a recorded retention, replaced backups with the ages %j in days leave %j', async (ages, kept) => {
+  const dayMs = 86_400_000;
+  const [own, other] = [await start(1, { keepMs: dayMs }), await start(2)];
+  for (const [name, days] of Object.entries(ages)) {
+    await other.run('create', name);
+    const manifest = await readBackupManifest(storeOf(other.bucket), name);
+    if (manifest instanceof Error) throw manifest;
+    const store = rebuildContext(own.bucket, own.chunks.cluster.nowMs - days * dayMs).to;
+    await putDocument(store, backupManifestName(name), { ...manifest, keepMs: undefined });
+  }
+  copyObjects(other.chunks.bucket, own.chunks.bucket);
+  const marker = { kind: 'superseded', version: documentVersion, by: own.clusterId, atMs: 0 } as const;
+  const { clusterId } = other;
+  await putDocument(storeOf(own.chunks.bucket), supersededName(clusterId), { ...marker, clusterId });
+  await own.run('create', 'own');
+  expect(await own.names()).toEqual(kept);
+});
+
 /** The rehearsal is a restore without `--copy`, which has made its first backup in production's backup store. */
 async function rehearse(policy: Partial<BackupPolicy> = {}) {
   const [production, rehearsal] = [await start(1, policy), await start(2)];

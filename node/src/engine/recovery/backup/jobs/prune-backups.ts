@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Deletes backups, and then the objects that no remaining backup references. A cluster expires the backups of its own
 // history, and all but the newest of each cluster that it has replaced (M-I20).
+import { defined } from '@shortlink/common/assert.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { objectsOf } from '../../../../core/backup/backup-contents.ts';
 import { isDoubtful } from '../../../../core/backup/backup-evidence.ts';
@@ -76,8 +77,8 @@ export async function pruneBackups(run: JobRun, { keepMs }: BackupPolicy): Promi
   const isAwaited = (name: string): boolean =>
     pendingJobs(saved).some(({ id, kind, backup }) => id < run.job.id && kind === 'verify' && backup === name);
   const { backups } = await readCatalog(target);
-  const replaced = withPlausibleTimes(expiringOfReplaced(clusterId, backups), nowMs).filter(
-    (one) => retentionOf(one.clusterId, backups) <= Math.max(keepMs, confirmedMs - one.modifiedMs),
+  const replaced = withPlausibleTimes(expiringOfReplaced(clusterId, backups), nowMs).filter((one) =>
+    mayExpireWith(one, backups, { keepMs, nowMs: confirmedMs }),
   );
   // A cluster that wrote no sequence could not hold its retention after a downtime, and only its backups allow a return to
   // its release. They therefore outlast the first backup after the upgrade.
@@ -113,10 +114,21 @@ export async function pruneBackups(run: JobRun, { keepMs }: BackupPolicy): Promi
   await target.objects.abortUploads(stale, { timeoutMs });
 }
 
-/** A restored cluster does not inherit `backup.keepMs`, so its own value must not shorten that of the cluster it replaced. */
-function retentionOf(clusterId: ClusterId, backups: Catalog['backups']): number {
-  const own = backups.filter((one) => one.clusterId === clusterId);
-  return own.toSorted(comparePositions).at(-1)?.keepMs ?? Infinity;
+/**
+ * A restored cluster does not inherit `backup.keepMs`, so its own value must not shorten that of the cluster it replaced.
+ * If that cluster recorded none, the period that its backups span shows it. They then expire together, by the age of the
+ * newest, because deleting them one by one would shorten the period.
+ */
+function mayExpireWith(
+  { clusterId, modifiedMs }: Catalog['backups'][number],
+  backups: Catalog['backups'],
+  { keepMs, nowMs }: { readonly keepMs: number; readonly nowMs: number },
+): boolean {
+  const all = backups.filter((one) => one.clusterId === clusterId).toSorted(comparePositions);
+  const newest = defined(all.at(-1), 'the newest backup of a cluster');
+  if (newest.keepMs !== undefined) return newest.keepMs <= Math.max(keepMs, nowMs - modifiedMs);
+  const spanMs = newest.modifiedMs - Math.min(...all.map((one) => one.modifiedMs));
+  return nowMs - newest.modifiedMs >= Math.max(keepMs, spanMs);
 }
 
 /** Returns this history's readable backups, oldest first. */
