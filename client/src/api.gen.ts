@@ -1310,7 +1310,7 @@ export interface AuditStatus {
 }
 
 export interface Availability {
-  /** Whether all, some or none of the shards have a quorum and space for new links. */
+  /** Whether all, some or none of the shards accept new links. */
   readonly changes: "available" | "partial" | "unavailable";
   /** Stale if shards without a quorum still redirect to the last known destinations. */
   readonly redirects: "available" | "stale" | "partial" | "unavailable";
@@ -1319,6 +1319,8 @@ export interface Availability {
   readonly unreachableNodes: number;
   /** Shards that reject writes because their disks are full or their uploads are behind. */
   readonly fullShards: number;
+  /** True if a restored cluster has replaced this one, which rejects changes. */
+  readonly superseded?: boolean;
   /** The severity of the worst problem with uploads, checkpoints, backups, click commits or retention. */
   readonly health?: "healthy" | "critical" | "warning" | "unknown";
   /** Why a node holds clicks in memory instead of committing them. */

@@ -171,13 +171,17 @@ export const availability = z
   .object({
     changes: z
       .enum(['available', 'partial', 'unavailable'])
-      .describe('Whether all, some or none of the shards have a quorum and space for new links.'),
+      .describe('Whether all, some or none of the shards accept new links.'),
     redirects: z
       .enum(['available', 'stale', 'partial', 'unavailable'])
       .describe('Stale if shards without a quorum still redirect to the last known destinations.'),
     failuresTolerated: natural.describe('How many more nodes can fail before any group loses its quorum.'),
     unreachableNodes: natural,
     fullShards: natural.describe('Shards that reject writes because their disks are full or their uploads are behind.'),
+    superseded: z
+      .boolean()
+      .optional()
+      .describe('True if a restored cluster has replaced this one, which rejects changes.'),
     health: healthStatus.optional(),
     clicksHeld: z.string().optional().describe('Why a node holds clicks in memory instead of committing them.'),
   })

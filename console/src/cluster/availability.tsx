@@ -24,6 +24,7 @@ const changeVerdicts: Readonly<Record<Api.Availability['changes'], Verdict>> = {
 };
 
 const fullText = 'Shards are out of space. Check the nodes’ disks and the object store.';
+const supersededText = 'A restored cluster has replaced this one. An administrator must decide which to keep.';
 
 /** Returns undefined while the availability is unknown. */
 export function useAvailability(): Api.Availability | undefined {
@@ -33,7 +34,8 @@ export function useAvailability(): Api.Availability | undefined {
   return error === undefined ? data : undefined;
 }
 
-export function OutageBanner({ changes, redirects, unreachableNodes, fullShards }: Api.Availability): VNode | null {
+export function OutageBanner(availability: Api.Availability): VNode | null {
+  const { changes, redirects, unreachableNodes, fullShards, superseded = false } = availability;
   if (changes === 'available') return null;
   return (
     <div class="outage">
@@ -42,7 +44,7 @@ export function OutageBanner({ changes, redirects, unreachableNodes, fullShards 
           Changes {changeVerdicts[changes][1].toLowerCase()}, redirects {redirectVerdicts[redirects][1].toLowerCase()}.
         </strong>{' '}
         {unreachableNodes > 0 && `The server cannot reach ${plural(unreachableNodes, 'node')} of its cluster. `}
-        {fullShards > 0 && fullText}
+        {superseded ? supersededText : fullShards > 0 && fullText}
       </Notice>
     </div>
   );
@@ -58,11 +60,12 @@ export function CriticalBanner(): VNode {
   );
 }
 
-export function AvailabilitySummary({ changes, redirects, failuresTolerated }: Api.Availability): VNode {
+export function AvailabilitySummary({ changes, redirects, failuresTolerated, superseded }: Api.Availability): VNode {
   // Redirects work exactly if every shard has a quorum.
   const hasQuorum = redirects === 'available';
   const [changesTone, changesValue, changesDetail] = changeVerdicts[changes];
   const isFull = hasQuorum && changes !== 'available';
+  const cause = superseded === true ? supersededText : isFull ? fullText : changesDetail;
   const tolerance: Verdict =
     failuresTolerated > 0
       ? ['good', plural(failuresTolerated, 'node'), 'Everything keeps working if that many fail.']
@@ -71,7 +74,7 @@ export function AvailabilitySummary({ changes, redirects, failuresTolerated }: A
         : ['bad', 'None', 'Too many nodes have failed already.'];
   const verdicts = {
     Redirects: redirectVerdicts[redirects],
-    Changes: [changesTone, changesValue, isFull ? fullText : changesDetail] as const,
+    Changes: [changesTone, changesValue, cause] as const,
     'Failures tolerated': tolerance,
   };
   return (

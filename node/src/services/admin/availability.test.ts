@@ -44,6 +44,18 @@ test('a full shard makes changes unavailable, but not redirects', () => {
   expect(availabilityOf(status, [1, 2])).toMatchObject({ changes: 'unavailable', redirects: 'available' });
 });
 
+test('a superseded cluster has no changes, but redirects', () => {
+  const status = { nodeId: 'a', map: { meta: group('a'), shards: [{ id: 1, replicas: group('a') }] }, leaders: [] };
+  const availability = (reason: 'Superseded' | 'HistoryDiverged') =>
+    availabilityOf(status, [], [{ reason, message: '' }]);
+  expect(availability('Superseded')).toMatchObject({
+    changes: 'unavailable',
+    redirects: 'available',
+    superseded: true,
+  });
+  expect(availability('HistoryDiverged')).toMatchObject({ changes: 'available', superseded: undefined });
+});
+
 test('a shard is full if its disks are, or if its upload backlog exceeds the limit', async () => {
   const options = { deadlineMs: Infinity };
   const shards = new FakeShards(['m']);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives from one node's status whether changes and redirects work. It needs no quorum.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { isHotTierFull } from '../../core/lifecycle/when-to-seal.ts';
@@ -16,6 +17,8 @@ export interface Availability {
   readonly unreachableNodes: number;
   /** The number of shards that reject writes for lack of space. */
   readonly fullShards: number;
+  /** Set if a restored cluster has replaced this one, which therefore rejects all changes. */
+  readonly superseded?: true | undefined;
 }
 
 type Voters = ClusterMap['meta'];
@@ -60,7 +63,11 @@ export function fullShardFinder({
   };
 }
 
-export function availabilityOf(status: Status, full: readonly ShardId[] = []): Availability {
+export function availabilityOf(
+  status: Status,
+  full: readonly ShardId[] = [],
+  problems: readonly HealthProblem[] = [],
+): Availability {
   const { nodeId: self, map, leaders, unreachable = [], servesStale } = status;
   const unreachableNodes = unreachable.length;
   if (map === undefined)
@@ -77,11 +84,13 @@ export function availabilityOf(status: Status, full: readonly ShardId[] = []): A
     length === map.shards.length ? 'available' : length > 0 ? 'partial' : 'unavailable';
   const reads = verdict(working);
   const spare = Math.min(spareVoters(map.meta), ...map.shards.map(({ replicas }) => spareVoters(replicas)));
+  const isSuperseded = problems.some(({ reason }) => reason === 'Superseded');
   return {
-    changes: verdict(working.filter(({ id }) => !full.includes(id))),
+    changes: isSuperseded ? 'unavailable' : verdict(working.filter(({ id }) => !full.includes(id))),
     redirects: reads !== 'available' && servesStale === true ? 'stale' : reads,
     failuresTolerated: Math.max(0, spare),
     unreachableNodes,
     fullShards: full.length,
+    superseded: isSuperseded || undefined,
   };
 }

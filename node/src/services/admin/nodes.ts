@@ -78,7 +78,11 @@ export function newAdminService(dependencies: Pick<ServiceDependencies, 'shards'
     availability: async (options) => {
       const own = await status(options);
       const [full, problems] = await Promise.all([findFullShards(own), recentProblems()]);
-      return { ...availabilityOf(own, full), health: healthStatus(problems), clicksHeld: whyClicksAreHeld(problems) };
+      return {
+        ...availabilityOf(own, full, problems),
+        health: healthStatus(problems),
+        clicksHeld: whyClicksAreHeld(problems),
+      };
     },
     ring: async (options) => {
       const response = await shards.admin({ type: 'ring' }, options);
