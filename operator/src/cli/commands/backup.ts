@@ -96,6 +96,20 @@ function listCommand(connect: Connect): Command {
   });
 }
 
+/** Waits for the backup that was queued last, and returns its name. Returns undefined if there is none. */
+export async function waitForLastBackup(
+  session: Session,
+  cluster: string,
+  io: Io,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const call = await reachCluster(session, cluster, io, signal);
+  const { jobs } = await call(async ({ clusterApi, address }) => clusterApi.backups(address, signal));
+  const queued = jobs.findLast(({ kind }) => kind === 'create');
+  if (queued === undefined) return undefined;
+  return (await waitForJob(queued, { session, call, io }, signal).finally(() => clearProgress(io))).backupName;
+}
+
 /** Calls one of the cluster's nodes. */
 type Call = <T>(request: (node: ReachedCluster) => Promise<T>) => Promise<T>;
 

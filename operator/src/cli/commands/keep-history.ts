@@ -2,12 +2,14 @@
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import { keepHistoryFlags, keepHistoryHelp, keepOutcomeText, untilKept } from '@shortlink/common/cli/keep-history.ts';
+import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { queryCluster } from '../cluster/query-cluster.ts';
 import { printResult } from '../output/print.ts';
 import { clusterFlag, kubeFlags, outputFlags } from '../session/flags.ts';
 import { withSession } from '../session/session.ts';
 import type { Connect } from '../session/session.ts';
+import { waitForLastBackup } from './backup.ts';
 
 export function keepHistoryCommand(connect: Connect): Command {
   return command({
@@ -16,18 +18,23 @@ export function keepHistoryCommand(connect: Connect): Command {
     args: [],
     flags: {
       ...keepHistoryFlags,
+      ...waitFlags,
       ...clusterFlag,
       ...kubeFlags,
       ...outputFlags,
       timeout: { ...kubeFlags.timeout, default: 3_600_000 },
     },
     run: async ({ flags, io }) => {
-      const outcome = await withSession(connect, flags, async (session, signal) => {
+      await withSession(connect, flags, async (session, signal) => {
         const cluster = await findCluster(session, flags.cluster, signal);
         const { clusterApi, address } = await queryCluster(session, cluster, signal);
-        return untilKept(async () => clusterApi.keepHistory(address, flags['skip-damaged'], signal));
+        const outcome = await untilKept(async () => clusterApi.keepHistory(address, flags['skip-damaged'], signal));
+        printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
+        if (!waits(flags) || outcome.state !== 'kept' || cluster.spec.backup?.url === undefined) return;
+        // The outcome has no name if the node finished between two requests, so the last backup job is awaited.
+        const backup = await waitForLastBackup(session, cluster.metadata.name, io, signal);
+        if (backup !== undefined) io.err(`backup ${backup} is complete`);
       });
-      printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
     },
   });
 }

@@ -26,6 +26,19 @@ it('kubectl shortlink keep-history waits until the node has finished', async () 
   expect((await rig.run('keep-history')).out).toContain('nothing to do');
 });
 
+it('kubectl shortlink keep-history waits for the backup that it queues, and fails with it', async () => {
+  const { scene, rig } = await running(withBackups);
+  rig.recovery.keepHistory = async () => ({ state: 'kept', backup: 'kept' });
+  const run = async (line: string, state: string) => {
+    const job = { id: 7, kind: 'create', backupName: 'kept', state, bytes: 0, bytesDone: 0, message: 'no space' };
+    scene.nodes.backupReport = { ...scene.nodes.backupReport, jobs: [job] };
+    return rig.run(line);
+  };
+  expect(await run('keep-history', 'done')).toMatchObject({ exitCode: 0, err: 'backup kept is complete' });
+  expect(await run('keep-history', 'failed')).toMatchObject({ exitCode: 1, err: expect.stringContaining('no space') });
+  expect(await run('keep-history --no-wait', 'failed')).toMatchObject({ exitCode: 0 });
+});
+
 describe('kubectl shortlink backup', () => {
   it('waits for the backup job and reports whether it succeeded or failed', async () => {
     const { scene, rig } = await running(withBackups);
