@@ -31,7 +31,11 @@ function storeUrl(data: string): string {
  * Restores the backup in the directory `recorded` onto one new node, and starts that node. The backup is not modified.
  */
 export async function restoreBackup(recorded: string, clockMs: number, launch: Launch): Promise<TestCluster> {
-  return openVolumes({ ...(await restore(backupSource(recorded), clockMs, launch.program)), ...launch }, clockMs);
+  const { program = shortlink } = launch;
+  // A program that has this flag otherwise ends the recorded sessions.
+  const { stdout: help } = await promisify(execFile)(program, ['cluster', 'rebuild', '--help']);
+  const source = [...backupSource(recorded), ...(help.includes('--exact') ? ['--exact'] : [])];
+  return openVolumes({ ...(await restore(source, clockMs, program)), ...launch }, clockMs);
 }
 
 /** Returns the flags that select the backup in the directory `recorded`. */

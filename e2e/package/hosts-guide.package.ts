@@ -88,7 +88,7 @@ async function restore(): Promise<void> {
   await waitForRedundancy();
   for (const host of hosts) {
     expect(await statusOn(host, 'hello')).toBe('302');
-    expect(await statusOn(host, 'later')).toBe('404');
+    expect(await statusOn(host, 'later')).toBe('410');
   }
   expect(await workstation.run(`${curl} -b cookies ${api}/session`)).toContain('"role":"admin"');
 }

@@ -135,7 +135,7 @@ it('if the meta group leader is killed during a backup, the backup still complet
 
   const options = auditSettings.flatMap((one) => ['--set', one]);
   const rebuilt = await rebuild('--from', backups.url, '--backup', 'first', ...options);
-  expect(rebuilt).toMatchObject({ exitCode: 0, err: expect.stringContaining('API keys that were revoked') });
+  expect(rebuilt).toMatchObject({ exitCode: 0, err: expect.stringContaining('repeat the withdrawals among them') });
   await using restored = await TestCluster.open(rebuilt.place);
   for (const code of ['cold', ...acknowledged]) expect((await visitWithRetry(restored.node(0), code)).status).toBe(302);
   expect(await run(restored, 'get', 'greeting')).toBe('hello');
@@ -171,7 +171,7 @@ it(
     expect(rebuilt).toMatchObject({ exitCode: 0, out: expect.stringMatching(/AS OF\n1 .*Z/i) });
     await using restored = await TestCluster.open(rebuilt.place);
     expect((await visitWithRetry(restored.node(0), 'good')).status).toBe(302);
-    expect((await visitWithRetry(restored.node(0), 'later')).status).toBe(404);
+    expect((await visitWithRetry(restored.node(0), 'later')).status).toBe(410);
     await api.createLink({ body: { url, code: 'after-the-copy' } });
     await run(cluster, 'shard', 'upload', '--all', '--wait');
     expect(live.names().filter((name) => name.includes('/chunks/'))).toHaveLength(2);

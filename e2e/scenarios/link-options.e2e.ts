@@ -97,7 +97,7 @@ it('link options, visit counts and purges survive an upload to chunks, a shard s
   const { basePort } = lost;
   const data = join(directory.path, 'new');
   const rebuild = ['cluster', 'rebuild', '--from', store.url, '--data', data, '--base-port', `${basePort}`];
-  expect(await run(lost, ...rebuild, ...set.flatMap((one) => ['--set', one]))).toContain('One-time links');
+  expect(await run(lost, ...rebuild, ...set.flatMap((one) => ['--set', one]))).toContain('used up work again');
   await using cluster = await TestCluster.open({ data, basePort, nodes: 3 });
   await expectOptions(cluster);
 }, 240_000);
@@ -137,7 +137,7 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
   for (const node of [lost.node(0), lost.node(1)]) await node.kill();
 
   const salvage = await run(lost, 'cluster', 'salvage', '--lost', 'node0', 'node1');
-  expect(salvage).toContain('Warning: One-time links');
+  expect(salvage).toContain('used up work again');
   await survivor.kill();
   const salvaged = /^shortlink cluster rebuild (.*)$/m.exec(salvage)?.[1]?.replace(' --data DIR', '').split(' ');
   for (const [source = [], lateStatus] of [
@@ -146,7 +146,7 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
   ] as const) {
     const place = { data: join(lost.data, `new-${lateStatus}`), basePort: await freeBasePort(1), nodes: 1 };
     const flags = ['--data', place.data, '--nodes', '1', '--base-port', `${place.basePort}`];
-    expect(await run(lost, 'cluster', 'rebuild', ...source, ...flags)).toContain('One-time links');
+    expect(await run(lost, 'cluster', 'rebuild', ...source, ...flags)).toContain('used up work again');
     await using cluster = await TestCluster.open(place);
     await expectOptions(cluster);
     expect((await visit(cluster.node(0), 'late')).status).toBe(lateStatus);

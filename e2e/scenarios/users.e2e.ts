@@ -68,7 +68,8 @@ it(
     await lost.kill();
 
     const data = join(folder, 'restored');
-    const flags = ['--from', store.url, '--data', data, '--nodes', '1', '--base-port', String(basePort)];
+    // Any other restore of the newest state ends all sessions.
+    const flags = ['--from', store.url, '--exact', '--data', data, '--nodes', '1', '--base-port', String(basePort)];
     const rebuilt = await cli(lost, 'cluster', 'rebuild', ...flags, ...set.flatMap((one) => ['--set', one]));
     expect(rebuilt).toMatchObject({ exitCode: 0 });
     await using restored = await TestCluster.open({ data, basePort, nodes: 1 });

@@ -172,5 +172,5 @@ it('a restore supersedes a running cluster only on request, which can be undone 
     async () => (await metric(cluster.node(0), 'shortlink_node_superseded')) === 0,
   );
   await cluster.kill();
-  await expectRestored(['--from', live.url], codes, []);
+  await expectRestored(['--from', live.url, '--set', `backup.url=${backups.url}`], codes, []);
 });

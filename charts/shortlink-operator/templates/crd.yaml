@@ -88,7 +88,7 @@ spec:
             - rule: has(self.spec.region) || !has(oldSelf.spec.region) || !has(self.status) || !has(self.status.level) || !has(self.status.level.current) || self.status.level.current < 4
               fieldPath: .spec.region
               message: cannot be removed, because the cluster has recorded the name
-            - rule: "!has(self.status) || !has(self.status.clusterID) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap || (has(self.spec.bootstrap.fromObjectStore) && [self.spec.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.takeOver) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again && !has(f.discard)))))"
+            - rule: "!has(self.status) || !has(self.status.clusterID) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap || (has(self.spec.bootstrap.fromObjectStore) && [self.spec.bootstrap.fromObjectStore].all(f, !has(f.url) && !has(f.at) && !has(f.backup) && !has(f.copy) && !has(f.takeOver) && !has(f.exact) && !has(f.clusterID) && f.mode == 'Copy' && !f.skipDamaged && !f.again && !has(f.discard)))))"
               fieldPath: .spec.bootstrap
               message: cannot change once the cluster has formed, except that fromObjectStore can be reset to {}; for another value, delete the cluster and recreate it
             - rule: self.spec.fencedNodes.all(pod, pod.substring(0, pod.lastIndexOf('-')) == self.metadata.name)
@@ -451,6 +451,11 @@ spec:
                           description: >-
                             If true, the restore proceeds even if the source cluster is still running, and stops that
                             cluster's uploads and backups.
+                        exact:
+                          type: boolean
+                          description: >-
+                            If true, the restore does not compare with a newer state, so revoked keys, ended sessions
+                            and purged links return, and later codes are free.
                         clusterID:
                           type: string
                           description: >-

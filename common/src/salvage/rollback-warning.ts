@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Warns about the effect of lost writes. Even a restore of the latest state in a bucket loses the writes that
- * were made after each shard's last checkpoint.
- */
+/** Says what to review after writes were lost, and no newer state shows what they were. */
 export const linkRollbackWarning =
-  'Warning: One-time links that were used after the restored time work again. So do links that were deleted, ' +
-  'purged or given a password, and API keys that were revoked. People who were offboarded or signed out get their ' +
-  'sessions back, and can renew them. The codes of later links are free for reuse. All ' +
-  'changes after that time are lost, so repeat them.';
+  'Warning: Access that was withdrawn after the restored time is back, so review API keys, people, teams, shared ' +
+  'reports, bans and blocks. Links that were purged, given a password or used up work again, and the codes of later ' +
+  'links are free for reuse.';

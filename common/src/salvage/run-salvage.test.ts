@@ -54,7 +54,7 @@ describe('runSalvage', () => {
       3      bucket  1     3      1970-01-01T00:00:03.000Z  later writes
       4      none    0     0      -                         ALL DATA"
     `);
-    expect(salvageText(await report, 'next')).toMatch(/Warning: One-time links .* purged/);
+    expect(salvageText(await report, 'next')).toMatch(/Warning: Access that was withdrawn .* purged/);
     expect(requests.map(({ dryRun }) => dryRun)).toEqual([true, true, true, false, false]);
     expect(requests[0]).toMatchObject({ lostNodeIds: ['id-c', 'id-d', 'id-e'], survivorNodeIds: ['id-a', 'id-b'] });
   });

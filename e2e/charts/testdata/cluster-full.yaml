@@ -119,6 +119,7 @@ spec:
       copy: true
       discard:
         - 0c6e1b7d-5a92-4c1e-9d3b-0123456789ab
+      exact: false
       mode: Copy
       skipDamaged: true
       takeOver: false

@@ -105,7 +105,7 @@ export async function damageDisk(life: Life): Promise<void> {
   await life.checkRecovery();
 }
 
-async function restoreDespiteKill(life: Life, flags: readonly string[]): Promise<string> {
+export async function restoreDespiteKill(life: Life, flags: readonly string[]): Promise<string> {
   const { cluster, random } = life;
   const before = cluster.stores.objects.names.join();
   const dryRun = await runRestore(cluster, [...flags, '--dry-run']);

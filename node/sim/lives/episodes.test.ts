@@ -8,6 +8,7 @@ it.each([
   'revertVolumes',
   'revertObjects',
   'stopAndRestore',
+  'withdrawAndRestore',
   'rehearse',
   'rehearseWhileOff',
   'damageDisk',

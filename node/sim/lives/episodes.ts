@@ -10,6 +10,7 @@ import type { Life } from './life.ts';
 import { installBeforeRestoring, moveMachine, restoreTwice } from './moves.ts';
 import { purgeLink } from './purge.ts';
 import { dayMs, daysText, hourMs, sleep, trueTimeMs, yearMs } from './time.ts';
+import { withdrawAndRestore } from './withdrawals.ts';
 
 type Episode = (life: Life) => Promise<void>;
 
@@ -28,6 +29,8 @@ const episodes: readonly Episode[] = [
   restoreBackup,
   revertObjects,
   stopAndRestore,
+  withdrawAndRestore,
+  withdrawAndRestore,
   damageDisk,
   damageDisk,
   cloneVolumes,

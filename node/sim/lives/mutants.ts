@@ -129,6 +129,26 @@ export const lifeMutants: readonly LifeMutant[] = [
     ],
   },
   {
+    name: 'a restore revives what it can see was withdrawn',
+    breaks: 'restored clusters work',
+    episode: 'withdrawAndRestore',
+    likelySeed: 1,
+    source: [{ file: 'engine/recovery/restore/withdrawals.ts', from: 'if (options.exact === true)', to: 'if (true)' }],
+  },
+  {
+    name: 'a restore frees the codes of later links',
+    breaks: 'restored clusters work',
+    episode: 'withdrawAndRestore',
+    likelySeed: 1,
+    source: [
+      {
+        file: 'engine/recovery/restore/withdrawn-links.ts',
+        from: 'if (restored === undefined) return reserved(comparison, placeOf, last);',
+        to: 'if (restored === undefined) return undefined;',
+      },
+    ],
+  },
+  {
     name: 'a rehearsal deletes the last backup of production',
     breaks: 'clusters recover',
     episode: 'rehearseWhileOff',

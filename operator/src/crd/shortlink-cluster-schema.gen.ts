@@ -294,6 +294,9 @@ export const shortLinkClusterSchema: Schema = {
                 "takeOver": {
                   "type": "boolean"
                 },
+                "exact": {
+                  "type": "boolean"
+                },
                 "clusterID": {
                   "type": "string",
                   "pattern": "^[0-9a-f-]+$",

@@ -346,6 +346,11 @@ export interface BootstrapFromObjectStoreSpec {
    * backups.
    */
   readonly takeOver?: boolean;
+  /**
+   * If true, the restore does not compare with a newer state, so revoked keys, ended sessions and purged links return,
+   * and later codes are free.
+   */
+  readonly exact?: boolean;
   /** ID of the source cluster. Required only if `url` holds several clusters, or their backups. */
   readonly clusterID?: string;
   /**

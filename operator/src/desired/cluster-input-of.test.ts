@@ -118,6 +118,11 @@ it("restoring in Adopt mode uses the cluster's own object store", () => {
   expect(inputOf(minimal()).rebuild).toBeUndefined();
 });
 
+it.each([true, false])('the init container gets --exact only if exact is true (%s)', (exact) => {
+  const { spec } = podTemplate(inputOf(minimal({ bootstrap: { fromObjectStore: { exact } } })), { formed: false });
+  expect(JSON.stringify(spec['initContainers']).includes('--exact')).toBe(exact);
+});
+
 it.each([true, false])('the init container gets --take-over only if takeOver is true (%s)', (takeOver) => {
   const { spec } = podTemplate(inputOf(minimal({ bootstrap: { fromObjectStore: { takeOver } } })), { formed: false });
   expect(JSON.stringify(spec['initContainers']).includes('--take-over')).toBe(takeOver);

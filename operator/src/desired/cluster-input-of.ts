@@ -77,8 +77,8 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
 function rebuildOf(bootstrap: ShortLinkCluster['spec']['bootstrap']): RebuildInput | undefined {
   const from = bootstrap?.fromObjectStore;
   if (from === undefined) return undefined;
-  const { url, clusterID: clusterId, at, backup, copy, takeOver, mode, skipDamaged, again, discard } = from;
-  return { url, clusterId, at, backup, copy, takeOver, adopt: mode === 'Adopt', skipDamaged, again, discard };
+  const { url, clusterID: clusterId, at, backup, copy, takeOver, exact, mode, skipDamaged, again, discard } = from;
+  return { url, clusterId, at, backup, copy, takeOver, exact, adopt: mode === 'Adopt', skipDamaged, again, discard };
 }
 
 function tlsSecretOf({ metadata, spec: { tls } }: ShortLinkCluster): string | undefined {

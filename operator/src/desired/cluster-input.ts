@@ -132,6 +132,7 @@ export interface RebuildInput {
   readonly adopt: boolean;
   readonly skipDamaged: boolean;
   readonly takeOver?: boolean | undefined;
+  readonly exact?: boolean | undefined;
   readonly again: boolean;
   /** The clusters that `again` may replace. */
   readonly discard?: readonly string[] | undefined;

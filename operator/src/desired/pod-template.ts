@@ -311,7 +311,7 @@ function containerNamed(containers: unknown, name: string): Fields | undefined {
 export function rebuildArguments(cluster: ClusterInput): readonly string[] | undefined {
   const { rebuild } = cluster;
   if (rebuild === undefined) return undefined;
-  const { url, clusterId, at, backup, copy, takeOver, adopt, skipDamaged, again, discard = [] } = rebuild;
+  const { url, clusterId, at, backup, copy, takeOver, exact, adopt, skipDamaged, again, discard = [] } = rebuild;
   const flags = [
     ...(url === undefined ? [] : [`--from=${url}`]),
     ...(clusterId === undefined ? [] : [`--cluster=${clusterId}`]),
@@ -319,6 +319,7 @@ export function rebuildArguments(cluster: ClusterInput): readonly string[] | und
     ...(backup === undefined ? [] : [`--backup=${backup}`]),
     ...(copy === true ? ['--copy'] : []),
     ...(takeOver === true ? ['--take-over'] : []),
+    ...(exact === true ? ['--exact'] : []),
     ...(adopt ? ['--adopt'] : []),
     ...(skipDamaged ? ['--skip-damaged'] : []),
     ...(again ? ['--again'] : []),

@@ -169,7 +169,8 @@ export class RealNode implements Driver {
     const objects = join(this.#data, 'objects');
     for (const path of [this.#node.folder, objects]) rmSync(path, { recursive: true });
     const restored = join(this.#data, 'restored');
-    const source = ['--from', this.#backupUrl, '--backup', 'latest'];
+    // Any other restore ends all sessions, because no newer state remains.
+    const source = ['--from', this.#backupUrl, '--backup', 'latest', '--exact'];
     const target = ['--data', restored, '--nodes', '1', '--base-port', String(this.#basePort)];
     const store = ['--set', `objectStore.url=${pathToFileURL(objects).href}`];
     await promisify(execFile)(this.#build.program, ['cluster', 'rebuild', ...source, ...target, ...store], {

@@ -53,14 +53,14 @@ scenario(
     manual.values.set('2030-01-31T14:05:00Z', new Date(atMs).toISOString());
     manual.save('drill.yaml', manual.yaml(steps));
     const [, , log] = await world.timed('restore to a time', async () => manual.run(steps, 1));
-    expect(log).toMatch(/API keys that were revoked/);
+    expect(log).toMatch(/stays withdrawn/);
     expect(log).toMatch(/AS OF\n1 .* \d{4}-\d\d-\d\dT/);
     const copy = await reach(
       world,
       new TestedCluster(world.objects, { namespace: world.namespace, name: 'drill' }, {}),
     );
     expect(await follow(copy, 'before')).toMatchObject({ status: 302, location: url });
-    expect(await follow(copy, 'after')).toMatchObject({ status: 404 });
+    expect(await follow(copy, 'after')).toMatchObject({ status: 410 });
 
     expect(await follow(source, 'before')).toMatchObject({ status: 410 });
     await cluster.requestUpload();

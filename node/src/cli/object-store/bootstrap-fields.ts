@@ -13,4 +13,5 @@ export const bootstrapFields: SettingNames = {
   discard: 'fromObjectStore.discard',
   takeOver: 'fromObjectStore.takeOver',
   skipDamaged: 'fromObjectStore.skipDamaged',
+  exact: 'fromObjectStore.exact',
 };

@@ -17,7 +17,7 @@ function choose(flags: Partial<Flags>, from: string, ...options: readonly string
   if ('problems' in loaded) throw new Error(loaded.problems.map(({ message }) => message).join());
   const none = { cluster: undefined, at: undefined, backup: undefined, copy: false, adopt: false, again: false };
   return rebuildChoice(
-    { ...none, 'dry-run': false, 'skip-damaged': false, 'take-over': false, ...flags },
+    { ...none, 'dry-run': false, exact: false, 'skip-damaged': false, 'take-over': false, ...flags },
     from,
     loaded.config,
   );

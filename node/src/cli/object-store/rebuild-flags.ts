@@ -52,6 +52,11 @@ export const rebuildFlags = {
     default: false,
     help: 'Skip missing or corrupt chunks, checkpoints and manifests instead of failing. Their data is lost.',
   },
+  exact: {
+    kind: 'bool',
+    default: false,
+    help: 'Do not compare with a newer state. Revoked keys, ended sessions and purged links return, and later codes are free.',
+  },
   'dry-run': {
     kind: 'bool',
     default: false,
@@ -61,7 +66,18 @@ export const rebuildFlags = {
 
 type Choice = Pick<
   RebuildRequest,
-  'from' | 'backups' | 'cluster' | 'atMs' | 'backup' | 'copy' | 'adopt' | 'again' | 'takeOver' | 'skipDamaged'
+  | 'from'
+  | 'backups'
+  | 'cluster'
+  | 'atMs'
+  | 'backup'
+  | 'copy'
+  | 'adopt'
+  | 'again'
+  | 'takeOver'
+  | 'skipDamaged'
+  | 'exact'
+  | 'historyMs'
 >;
 
 /**
@@ -74,7 +90,7 @@ export function rebuildChoice(
   config: Config,
   names: SettingNames = flagNames,
 ): Choice {
-  const { cluster, at, backup, copy, adopt, again } = flags;
+  const { cluster, at, backup, copy, adopt, again, exact } = flags;
   if (at !== undefined && backup !== undefined)
     throw new CliError(
       'usage',
@@ -95,5 +111,7 @@ export function rebuildChoice(
   }
   const atMs = at === undefined ? undefined : parseRestoreTime(at);
   const backups = backup === undefined && config.backup.url !== '' ? backupStoreSettings(config) : undefined;
-  return { from, backups, cluster, atMs, backup, copy, adopt, again, takeOver, skipDamaged: flags['skip-damaged'] };
+  const skipDamaged = flags['skip-damaged'];
+  const historyMs = config.links.historyDays * 86_400_000;
+  return { from, backups, cluster, atMs, backup, copy, adopt, again, takeOver, skipDamaged, exact, historyMs };
 }

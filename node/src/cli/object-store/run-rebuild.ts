@@ -5,7 +5,6 @@ import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { counted } from '@shortlink/common/plural.ts';
-import { linkRollbackWarning } from '@shortlink/common/salvage/rollback-warning.ts';
 import type { LinkCount } from '../../engine/recovery/restore/count-links.ts';
 import type { OtherCluster } from '../../engine/recovery/restore/other-clusters.ts';
 import type { RebuildReport } from '../../engine/recovery/restore/rebuild-cluster.ts';
@@ -67,15 +66,15 @@ function linksText({ links, linksAreEstimated }: LinkCount): string {
 }
 
 /**
- * Warns that the restore has undone later changes. The warning goes to standard error if the user chose an earlier
+ * Says which later changes the restore has undone. The warning goes to standard error if the user chose an earlier
  * state, and is otherwise returned as a paragraph for the report.
  */
 export function warnOfRollback(
   { atMs, backup }: Pick<RebuildRequest, 'atMs' | 'backup'>,
-  { from, imported, shards, newerCheckpointAtMs, isSourceSuperseded, undone }: RestoreSummary,
+  { from, imported, shards, newerCheckpointAtMs, isSourceSuperseded, ...summary }: RestoreSummary,
   io: Io,
 ): readonly string[] {
-  const warnings = [linkRollbackWarning, ...undoneParagraphs(undone)];
+  const warnings = undoneParagraphs(summary);
   if (atMs === undefined && backup === undefined)
     return imported === true && shards.every(({ asOfMs }) => asOfMs !== null) ? [] : warnings;
   for (const warning of warnings) io.err(warning);

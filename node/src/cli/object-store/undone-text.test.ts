@@ -2,33 +2,31 @@
 import { expect, it } from 'vitest';
 import { undoneParagraphs } from './undone-text.ts';
 
-it('lists each undone change under the command that repeats it', () => {
-  const text = undoneParagraphs({
-    hosts: [
-      { host: 'a.test', domain: 'x.test' },
-      { host: 'b.test', domain: 'x.test', restoredDomain: 'y.test' },
-    ],
-    bans: [{ kind: 'host', value: 'bad.test' }],
-    blocks: ['phish'],
-    reports: ['r1'],
-    reportLimits: ['r2 a.test'],
-    pausedWebhooks: ['w1'],
-  }).join('\n');
+const nothing = { hosts: [], pausedWebhooks: [] };
+const compared = { comparedUntilMs: 0, lists: {} };
+
+it('lists what stays withdrawn, and counts what is not listed', () => {
+  const lists = { keys: { count: 1, items: ['k1 (ci) is revoked'] }, codes: { count: 3, items: ['menu'] } };
+  const text = undoneParagraphs({ withdrawn: { ...compared, lists }, undone: nothing }).join('\n');
+  expect(text).toMatch(/^Access that was withdrawn until 1970-01-01T00:00:00.000Z stays withdrawn/);
+  expect(text).toMatch(/restricted:\s+k1 \(ci\) is revoked\n.*stay reserved.*:\s+menu\s+and 2 more$/);
+  expect(text).not.toContain('Warning');
+});
+
+it('says what to review if no newer state was compared', () => {
+  const textOf = (withdrawn?: { readonly comparedUntilMs: undefined; readonly lists: object }) =>
+    undoneParagraphs({ withdrawn, undone: { ...nothing, hosts: undefined } }).join('\n');
+  expect(textOf({ comparedUntilMs: undefined, lists: {} })).toMatch(/all sessions end.*review API keys.*\nA host that/);
+  expect(textOf()).toMatch(/exactly, with its sessions.*review API keys/);
+});
+
+it('names the hosts and webhooks that have to be set up again', () => {
+  const hosts = [
+    { host: 'a.test', domain: 'x.test' },
+    { host: 'b.test', domain: 'x.test', restoredDomain: 'y.test' },
+    { host: 'c.test', domain: 'default', restoredDomain: 'default' },
+  ];
+  const text = undoneParagraphs({ withdrawn: compared, undone: { hosts, pausedWebhooks: ['w1'] } }).join('\n');
   expect(text).toMatch(/a\.test .* returns 404\n.*b\.test .* y\.test, so its URLs can open other links/);
-  expect(text).toMatch(/ban add":\s+host bad\.test\n.*block":\s+phish\n.*revoke":\s+r1\n/);
-  expect(text).toMatch(/--domain HOST":\s+r2 a\.test\n.*resume":\s+w1$/);
-});
-
-it('distinguishes an empty list from one that could not be determined', () => {
-  const nothing = { hosts: [], bans: [], blocks: [], reports: [], pausedWebhooks: [] };
-  expect(undoneParagraphs(nothing)).toEqual([]);
-  expect(undoneParagraphs({ ...nothing, blocks: undefined }).join()).toMatch(/not compared.*: blocks\.$/);
-});
-
-it('does not warn of a host that still belongs to its domain', () => {
-  const [text] = undoneParagraphs({
-    hosts: [{ host: 'a.test', domain: 'default', restoredDomain: 'default' }],
-    pausedWebhooks: [],
-  });
-  expect(text).toMatch(/a\.test of the domain default still opens its links$/);
+  expect(text).toMatch(/c\.test of the domain default still opens its links\n.*resume":\s+w1$/);
 });

@@ -1,34 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
-// Describes what a restore has undone, and the commands that repeat it.
-import type { Undone } from '../../engine/recovery/restore/find-undone.ts';
+// Describes what a restore keeps withdrawn, what it could not compare, and what the user has to set up again.
+import { linkRollbackWarning } from '@shortlink/common/salvage/rollback-warning.ts';
 import type { LostHost } from '../../engine/recovery/restore/lost-hosts.ts';
+import type { RestoreSummary } from '../../engine/recovery/restore/restore-summary.ts';
+import type { WithdrawalKind } from '../../engine/recovery/restore/row-changes.ts';
+import type { Withdrawn } from '../../engine/recovery/restore/withdrawals.ts';
 
-/** The lists are never shortened, because the newer state may be deleted after the restore. */
-export function undoneParagraphs(undone: Undone): readonly string[] {
-  const { hosts, bans, blocks, reports, reportLimits, pausedWebhooks } = undone;
-  const lists = { hosts, bans, blocks, 'shared reports': reports };
-  const unknown = Object.entries(lists).flatMap(([name, list]) => (list === undefined ? name : []));
+const headings: Readonly<Record<WithdrawalKind, string>> = {
+  keys: 'These API keys stay revoked or restricted:',
+  people: 'These people do not regain their access:',
+  sessions: 'These sessions end:',
+  teams: 'These teams do not regain their members:',
+  reports: 'These shared reports stay revoked or limited:',
+  bans: 'These bans stay:',
+  blocks: 'These links stay blocked:',
+  passwords: 'These links keep their later password:',
+  visits: 'These links keep their used visits:',
+  purges: 'These links stay purged:',
+  codes:
+    'These later links count as deleted, so their codes stay reserved. "shortlink link trash" lists those that can be restored:',
+};
+
+export function undoneParagraphs({
+  withdrawn,
+  undone,
+}: Pick<RestoreSummary, 'withdrawn' | 'undone'>): readonly string[] {
+  const { hosts, pausedWebhooks } = undone;
   return [
+    comparisonText(withdrawn),
+    ...(Object.keys(headings) as WithdrawalKind[]).flatMap((kind) => {
+      const { count = 0, items = [] } = withdrawn?.lists[kind] ?? {};
+      return section(headings[kind], count > items.length ? [...items, `and ${count - items.length} more`] : items);
+    }),
     ...section('These hosts were assigned later. Assign them again with "shortlink domain":', hosts?.map(hostText)),
-    ...section(
-      'These bans are lifted. Repeat them with "shortlink ban add":',
-      bans?.map(({ kind, value }) => `${kind} ${value}`),
-    ),
-    ...section('These links are no longer blocked. Block them with "shortlink link block":', blocks),
-    ...section('These shared reports open again. Revoke them with "shortlink report revoke":', reports),
-    ...section(
-      'These shared reports have lost their limit to a domain. Set it again with "shortlink report update ID --domain HOST":',
-      reportLimits,
-    ),
-    ...section('These webhooks are paused. Resume them with "shortlink webhook resume":', pausedWebhooks),
-    ...(pausedWebhooks === undefined ? ['All webhooks are paused; see "shortlink webhook list".'] : []),
-    ...(unknown.length === 0
-      ? []
-      : [`These were not compared with a newer state, so check them for lost changes: ${unknown.join(', ')}.`]),
     ...(hosts === undefined
       ? ['A host that was added later opens the links of the default domain until you add it again.']
       : []),
+    ...section('These webhooks are paused. Resume them with "shortlink webhook resume":', pausedWebhooks),
+    ...(pausedWebhooks === undefined ? ['All webhooks are paused; see "shortlink webhook list".'] : []),
   ];
+}
+
+function comparisonText(withdrawn: Withdrawn | undefined): string {
+  if (withdrawn === undefined) return `The state is restored exactly, with its sessions. ${linkRollbackWarning}`;
+  const { comparedUntilMs } = withdrawn;
+  if (comparedUntilMs === undefined)
+    return `No complete newer state is available, so all sessions end. ${linkRollbackWarning}`;
+  return (
+    `Access that was withdrawn until ${new Date(comparedUntilMs).toISOString()} stays withdrawn, while other edits ` +
+    'and deletions are undone. If the old cluster accepted writes after that time, repeat the withdrawals among them.'
+  );
 }
 
 function section(heading: string, items: readonly string[] = []): readonly string[] {

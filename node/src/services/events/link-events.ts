@@ -7,6 +7,7 @@ import { matchesEvent, rangesOf } from '../../core/statemachine/reads/event-page
 import type { EventFilter, EventsRead, EventsResult } from '../../core/statemachine/reads/event-page.ts';
 import type { RecordEntry } from '../../core/statemachine/reads/reads.ts';
 import {
+  afterPurge,
   clickIdPrefix,
   decodeEvent,
   encodeEvent,
@@ -85,12 +86,10 @@ export async function redactEvents(
   for await (const records of eventRecords(shards, 'storedRecords', { code }, options)) {
     const commands = records.flatMap(({ value: stored, expiresAtMs }) => {
       const event = decodeEvent(stored);
-      const { url, otherDestinations, creatorId, externalId, ...kept } = event;
-      const isClick = event.type === 'link.clicked';
-      const isClean = !isClick && (url ?? otherDestinations ?? creatorId ?? externalId) === undefined;
-      if (isClean || event.revision > untilRevision) return [];
+      const kept = afterPurge(event);
+      if (kept === event || event.revision > untilRevision) return [];
       const key = eventSuffix(code, event.id);
-      const value = isClick ? undefined : encodeEvent(kept);
+      const value = kept && encodeEvent(kept);
       // An expired record matches no revision. The check can be omitted, because only redaction changes an event.
       return [
         { type: 'writeRecord', dedup: ownDedup(dependencies), key, value, expiresAtMs, ifRevision: undefined } as const,

@@ -54,7 +54,7 @@ it('uses the latest backup if the object store is empty, reports the cluster, th
   expect(exitCode).toBe(0);
   expect(out).toContain(`backup first of cluster ${clusterId} was rebuilt`);
   expect(out).toMatch(/It has 12 links, as of \d{4}-[\d:.T-]+Z\./);
-  expect(`${out}${err}`.match(/one-time links/gi)).toHaveLength(1);
+  expect(`${out}${err}`.match(/review API keys/g)).toHaveLength(1);
 });
 
 it('leaves the volume unchanged without --replace, in a dry run, if the source is unusable, or while the node runs', async () => {
@@ -136,5 +136,10 @@ it('in a pod, a leftover --again does not replace the cluster that it has create
     exitCode: 1,
     err: expect.stringContaining(`fromObjectStore.discard ${newer}`),
   });
-  expect(await inPod('again-2', `--discard=${newer}`)).toMatchObject({ exitCode: 0 });
+  // The empty manifest is damage in a newer state.
+  expect(await inPod('again-2', `--discard=${newer}`)).toMatchObject({
+    exitCode: 1,
+    err: expect.stringContaining('fromObjectStore.exact'),
+  });
+  expect(await inPod('again-2', `--discard=${newer}`, '--exact')).toMatchObject({ exitCode: 0 });
 });

@@ -109,7 +109,8 @@ describe('cluster rebuild', () => {
   it('writes node directories that belong to one new cluster', async () => {
     const set = ['--nodes', '2', '--base-port', '26000', '--set', 'redirect.status=307'];
     const made = await runCli(['cluster', 'rebuild', '--from', from, '--data', directory, ...set, '--output', 'json']);
-    expect(made).toMatchObject({ exitCode: 0, err: expect.stringMatching(/no authentication.*\n.*no backups/) });
+    expect(made).toMatchObject({ exitCode: 0, err: expect.stringContaining('no backups') });
+    expect(made.err).not.toContain('no authentication');
     const report = JSON.parse(made.out) as { clusterId: string; shards: { chunkRows: number; asOfMs: number }[] };
     expect(report).toMatchObject({ from: clusterId, damaged: [], problems: [], nodes: [{ name: 'node0' }, {}] });
     expect(report).toMatchObject({ nodes: [{ folder: join(directory, 'node0') }, {}] });
@@ -164,7 +165,7 @@ describe('cluster rebuild', () => {
     };
     const backups = `backup.url=file://${join(directory, 'backups')}`;
     expect(await run('saved', [backups, 'auth.tokensFile=/tokens'])).toMatchObject({ exitCode: 0, err: '' });
-    const { err } = await run('unsaved', [backups], { SHORTLINK_AUTH_TOKENS_FILE: '/tokens' });
+    const { err } = await run('unsaved', [backups, 'auth.adminTokenFile='], { SHORTLINK_AUTH_TOKENS_FILE: '/tokens' });
     expect(err).toMatch(/^shortlink: warning: the new cluster has no authentication.*$/);
   });
 
@@ -264,7 +265,7 @@ describe('cluster rebuild', () => {
     const second = await run();
     expect(second).toMatchObject({ exitCode: 0, err: expect.stringMatching(/no authentication.*\n.*no backups/) });
     expect(second.out).toContain(`cluster ${clusterId} was rebuilt as cluster`);
-    expect(second.out).toMatch(/Warning: One-time links .* purged.* offboarded .* sessions back/);
+    expect(second.out).toMatch(/all sessions end\. Warning: .* review API keys.* purged/);
     expect(second.out).not.toBe(first.out);
 
     const nodeId = readFileSync(join(dataDir, 'node-id'), 'utf8');

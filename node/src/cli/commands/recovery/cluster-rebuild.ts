@@ -9,8 +9,8 @@ import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/obje
 import type { RawValues } from '@shortlink/common/options.ts';
 import { shellWord } from '@shortlink/common/shell-word.ts';
 import { variableOf } from '../../../config/load.ts';
+import type { ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
 import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';
-import type { RebuildRequest } from '../../../offline/cluster-rebuild.ts';
 import { devMaxNodes, sharesObjects } from '../../dev/layout.ts';
 import type { GivenOptions } from '../../dev/layout.ts';
 import { existingNodes, planNodes, savedConfig, writeNode } from '../../dev/node-directories.ts';
@@ -74,10 +74,10 @@ export const clusterRebuildCommand = command({
       'the node directories DIR/node0, DIR/node1, …. Start the nodes with shortlink dev --data DIR. All links ' +
       'and keys in chunks or checkpoints are restored; later writes are lost. The output shows the time of each ' +
       'shard’s last checkpoint. Node options are not restored: pass them with --set, especially auth.* and backup.*. ' +
-      'If the data has API keys, users or audit events of tokens, and you set no authentication, each node gets a new admin token in its file admin-token.',
+      'If you set no authentication, each node gets a new admin token in its file admin-token, unless the audit log shows that the old cluster had none.',
     'With --at, the cluster is restored to a time in its retention window. With --backup, only the backup store ' +
       'is needed, and the new cluster keeps its objects in DIR unless objectStore.url is set. Without --copy, its backup.url defaults to URL. Both options undo later ' +
-      'deletions and revocations, and make the codes of links created later available again.',
+      'edits and deletions, but not what a newer state has revoked, blocked or purged, unless you pass --exact.',
     'Unless you pass --copy, shut down the old cluster first. If it is still running, the restore fails, unless you pass --take-over. ' +
       'A marker that this command writes under its prefix then stops that cluster from ' +
       'accepting writes and changing its objects, but not from redirecting. Nothing else under that prefix changes. If the command ' +
@@ -105,7 +105,8 @@ export const clusterRebuildCommand = command({
     const choice = rebuildChoice(values, values.from, first.config);
     const work = join(values.data, workDirectory);
     const nodes = planned.map(({ name, config }) => ({ config, dataDir: join(work, name) }));
-    const request = { ...choice, nodes, resumes: false, policy: policyOf(planned, settings) };
+    const lacksBackupChoice = !values.copy && first.config.backup.url === '' && !settings.has('backup.url');
+    const request = { ...choice, nodes, resumes: false, policy: policyOf(planned, settings), lacksBackupChoice };
     const { previewRestoreAt, rebuildClusterAt } = await import('../../../offline/cluster-rebuild.ts');
     if (values['dry-run']) {
       const summary = await runRebuild(io, async (output) => previewRestoreAt({ ...request, ...output }));
@@ -116,7 +117,8 @@ export const clusterRebuildCommand = command({
     rmSync(work, { recursive: true, force: true });
     mkdirSync(work, { recursive: true });
     const report = await runRebuild(io, async (output) => rebuildClusterAt({ ...request, ...output }));
-    const needsToken = report.hadAuthentication && !hasAuthentication(savedConfig(first, first.text));
+    const isChosen = settings.has('auth.adminTokenFile') || hasAuthentication(savedConfig(first, first.text));
+    const needsToken = report.hadAuthentication && !isChosen;
     const final = needsToken ? plan(new Map([...settings, ['auth.adminTokenFile', adminTokenFile]])) : planned;
     installNodes(final, work, needsToken ? randomBytes(32).toString('hex') : undefined);
     rmSync(work, { recursive: true, force: true });
@@ -161,7 +163,7 @@ function settingsOf({ from, data, adopt, backup, copy }: Values, given: GivenOpt
 }
 
 /** Returns the policy settings that the user specified. The rest are inherited from the old cluster. */
-function policyOf([first]: readonly PlannedNode[], settings: GivenOptions): RebuildRequest['policy'] {
+function policyOf([first]: readonly PlannedNode[], settings: GivenOptions): Partial<ClusterPolicy> {
   if (first === undefined) return {};
   const { shards, links } = first.config;
   return {
@@ -192,9 +194,7 @@ function reportText(
     ...(report.imported === true && hasAll ? [] : losses),
     ...(report.adminTokenFile === undefined
       ? []
-      : [
-          `The old cluster used authentication, so the new one does too. Its admin token is in ${report.adminTokenFile}.`,
-        ]),
+      : [`The new cluster requires authentication. Its admin token is in ${report.adminTokenFile}.`]),
     `Start it: shortlink dev --data ${shellWord(data)}`,
   ].join('\n\n');
 }

@@ -20,7 +20,7 @@ import { runCli } from '../../testing/fake-io.ts';
 const call = { deadlineMs: Infinity };
 
 /** Backs up a cluster with the given content into a directory, and returns a function that restores two nodes. */
-async function backUp(content: 'an API key' | 'a user' | 'an event of a token' | 'an anonymous event') {
+async function backUp(content: 'an API key' | 'a user' | 'an event of a token' | 'an anonymous event' | 'no events') {
   const { chunks, backups } = await backedUpCluster();
   const node = defined(chunks.nodes[0], 'node');
   const shards = new ShardsClient({ ...node.context, engine: node.engine, coldTier: node.cold });
@@ -29,7 +29,7 @@ async function backUp(content: 'an API key' | 'a user' | 'an event of a token' |
     const kind = content === 'a user' ? 'user' : 'apiKey';
     const records = newRecordStore<object>(tools, { kind, encode: encodeJson, decode: () => ({}) });
     await chunks.atRest(records.update('a', () => ({}), call));
-  } else {
+  } else if (content !== 'no events') {
     const credential = content === 'an event of a token' ? 'admin-token' : 'anonymous';
     const event = { id: 'a'.repeat(32), type: 'admin.request', subject: 'POST /a', outcome: 'ok', credential } as const;
     await chunks.atRest(proposeCommand(shards, { type: 'appendEvent', dedup: dedup(), keepMs: 1e9, event }, call));
@@ -38,18 +38,22 @@ async function backUp(content: 'an API key' | 'a user' | 'an event of a token' |
   await chunks.until('the backup', () => namesIn(backups, 'backups/').length === 2);
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-protections-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  for (const name of namesIn(backups)) {
-    const path = join(directory, 'backups', name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, defined(backups.get(name), name));
+  for (const [folder, bucket] of Object.entries({ backups, objects: chunks.bucket })) {
+    for (const name of namesIn(bucket)) {
+      const path = join(directory, folder, name);
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, defined(bucket.get(name), name));
+    }
   }
   const url = `file://${directory}/backups`;
   return async (...flags: readonly string[]) => {
     const data = mkdtempSync(join(directory, 'nodes-'));
-    const source = ['--from', url, '--backup', 'latest'];
+    const source = flags.includes('--take-over')
+      ? ['--from', `file://${directory}/objects`]
+      : ['--from', url, '--backup', 'latest'];
     const result = await runCli(['cluster', 'rebuild', ...source, '--data', data, '--nodes', '2', ...flags]);
-    expect(result).toMatchObject({ exitCode: 0 });
-    return { ...result, url, data, configs: ['node0', 'node1'].map((name) => configIn(join(data, name))) };
+    const nodes = result.exitCode === 0 && !flags.includes('--dry-run') ? ['node0', 'node1'] : [];
+    return { ...result, url, data, configs: nodes.map((name) => configIn(join(data, name))) };
   };
 }
 
@@ -60,7 +64,7 @@ function configIn(directory: string): Config {
   return loaded.config;
 }
 
-it.each(['an API key', 'a user', 'an event of a token'] as const)(
+it.each(['an API key', 'a user', 'an event of a token', 'no events'] as const)(
   'a cluster with %s is restored with an admin token, and continues its backups',
   async (content) => {
     const { configs, url, out, err } = await (await backUp(content))();
@@ -83,7 +87,20 @@ it('the given options take precedence, and a copy does not write to the backup s
   expect((await restore('--set', 'backup.url=')).configs[0]?.backup.url).toBe('');
 });
 
-it('a cluster without a trace of authentication is restored without it', async () => {
+it('a restore from the object store stops until the user says where the backups continue', async () => {
+  const restore = await backUp('no events');
+  for (const flags of [['--dry-run'], []])
+    expect(await restore('--take-over', ...flags)).toMatchObject({
+      exitCode: 1,
+      err: expect.stringContaining('--set backup.url='),
+    });
+  expect(await restore('--take-over', '--dry-run', '--set', 'backup.url=')).toMatchObject({ exitCode: 0 });
+  const { url } = await restore('--dry-run');
+  const { configs } = await restore('--take-over', '--set', `backup.url=${url}`, '--set', 'auth.adminTokenFile=');
+  expect(configs[0]).toMatchObject({ auth: { adminTokenFile: '' }, backup: { url } });
+});
+
+it('a cluster whose audit log shows that it had no authentication is restored without it', async () => {
   const { configs, err } = await (await backUp('an anonymous event'))();
   expect(configs[0]?.auth.adminTokenFile).toBe('');
   expect(err).toContain('no authentication');

@@ -66,6 +66,13 @@ export const clickIdPrefix = 'v';
 /** Precedes the position in the index key of a click event. A position starts with a zero byte. */
 export const clickIndexPrefix: Uint8Array = Uint8Array.of(1);
 
+/** Returns what the purge of its link leaves of an event: nothing of a click, and `event` itself if it has nothing to erase. */
+export function afterPurge(event: AuditEvent): AuditEvent | undefined {
+  if (event.type === 'link.clicked') return undefined;
+  const { url, otherDestinations, creatorId, externalId, ...kept } = event;
+  return (url ?? otherDestinations ?? creatorId ?? externalId) === undefined ? event : kept;
+}
+
 export function eventIndexKey(event: AuditEvent): Uint8Array {
   return event.type === 'link.clicked' ? concatBytes(clickIndexPrefix, eventPosition(event)) : eventPosition(event);
 }

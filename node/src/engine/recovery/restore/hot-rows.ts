@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the checkpoint rows that are not in any chunk, and assigns their keys in the restored cluster.
+import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { holdsHotRows } from '../../../core/backup/checkpoint-plan.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
@@ -82,18 +83,37 @@ export function placedRows(scope: ShardScope, generation: number, row: ChunkRow,
     }
     return placed;
   }
-  const addEntries = <Source>(indexes: readonly IndexSpec<Source>[], source: Source): void => {
-    for (const index of indexes) {
-      const entry = index.entryOf(source);
-      if (entry !== undefined)
-        placed.push({ key: generationKey(index.namespace, scope, generation, entry.key), value: entry.value });
-    }
-  };
-  if (namespace === namespaces.link) {
-    addEntries(linkIndexes(form), decodeLinkRow(fromUtf8(suffix), row.value));
-  } else if (namespace === namespaces.record) {
-    const record = decodeRecordRow(row.value);
-    if (record !== undefined) addEntries(recordIndexes, { ...record, suffix });
-  }
+  for (const { index, key, value } of indexEntries(row, form))
+    placed.push({ key: generationKey(index.namespace, scope, generation, key), value });
   return placed;
+}
+
+export interface ChangedRow extends ChunkRow {
+  /** The value that it replaces, if any. */
+  readonly before: Uint8Array | undefined;
+}
+
+/** Like `placedRows`, for a row that replaces another. The tombstones come first, because a new entry may have their key. */
+export function placedChange(scope: ShardScope, generation: number, row: ChangedRow, form: IndexForm): ChunkRow[] {
+  const revision = defined(describeCheckpointRow(row.key, row.value).revision, 'the revision of a changed row');
+  const entries = row.before === undefined ? [] : indexEntries({ key: row.key, value: row.before }, form);
+  const tombstones = entries.map(({ index, key }) => ({
+    key: generationKey(index.namespace, scope, generation, key),
+    value: index.tombstone(revision),
+  }));
+  return [...tombstones, ...placedRows(scope, generation, row, form)];
+}
+
+type IndexEntry = ChunkRow & { readonly index: Pick<IndexSpec<unknown>, 'namespace' | 'tombstone'> };
+
+function indexEntries({ key, value }: ChunkRow, form: IndexForm): readonly IndexEntry[] {
+  const suffix = key.subarray(1);
+  const entriesOf = <Source>(indexes: readonly IndexSpec<Source>[], source: Source): readonly IndexEntry[] =>
+    indexes.flatMap((index) => {
+      const entry = index.entryOf(source);
+      return entry === undefined ? [] : { index, key: entry.key, value: entry.value };
+    });
+  if (key[0] === namespaces.link) return entriesOf(linkIndexes(form), decodeLinkRow(fromUtf8(suffix), value));
+  const record = key[0] === namespaces.record ? decodeRecordRow(value) : undefined;
+  return record === undefined ? [] : entriesOf(recordIndexes, { ...record, suffix });
 }

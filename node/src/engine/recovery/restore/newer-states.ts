@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the stored states that are newer than a restored one: those of its cluster, and of the clusters that replaced it.
-// States of different histories cannot be ordered, so once a cluster's backups have diverged, every history counts.
+// Finds and verifies the stored states that are newer than a restored one: those of its cluster, and of the clusters that
+// replaced it. States of different histories cannot be ordered, so the last state of every history counts.
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
 import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
@@ -8,64 +10,231 @@ import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { isDamage } from '../../cold/object-store/object-source.ts';
+import { supersededBy } from '../../cold/object-store/supersession.ts';
 import { backupsIn } from '../backup/catalog.ts';
 import { rejectionOrThrow } from '../backup/damage.ts';
 import { clustersIn, hasUploads } from '../backup/find-clusters.ts';
-import { readHeads } from './other-backups.ts';
-import { readBackup, readMap } from './read-backup.ts';
-import type { StoredShard } from './read-backup.ts';
+import { irreparableDamage, isReplaced, placeInStore, placeOnVolume } from './intact-copies.ts';
+import type { SourceStore } from './intact-copies.ts';
+import { hasLaterWrites, readHeads } from './other-backups.ts';
+import { readLatest } from './plan-restore.ts';
+import type { RestorePlan, SourceOptions } from './plan-restore.ts';
+import { assertSupported, missingData, readMap } from './read-backup.ts';
+import type { StoredCluster, StoredShard } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
+import type { StateRows } from './state-rows.ts';
+import { sourcesOf } from './stored-rows.ts';
+import type { Source } from './stored-rows.ts';
 
-export interface StoredState {
+export interface NewerState {
   readonly map: ClusterMap;
-  /** Undefined if only the map is readable. */
-  readonly shards: readonly StoredShard[] | undefined;
+  /** The time of its last checkpoint. */
+  readonly asOfMs: number;
+  /** False if only its map is newer. */
+  readonly hasLaterRows: boolean;
+  /** Whether some of its rows are lost. */
+  readonly isDamaged: boolean;
+  /** Returns its objects. Those that it shares with the restored state are read from there. */
+  readonly rowsBeside: (restored: StateRows) => StateRows;
 }
 
-export interface NewerState extends StoredState {
-  readonly store: BackupStore;
-  /** The name of the backup. Undefined for the state in an object store. */
-  readonly backup?: string;
+/** A state before its objects are verified. */
+interface Candidate extends Pick<StoredCluster, 'map' | 'shards' | 'problems'> {
+  readonly store: SourceStore;
+  readonly hasLaterRows: boolean;
 }
 
-/** Returns the last state of each history, oldest first. With `isLatest`, the restored cluster itself is not read again. */
-export async function newerStates(
-  context: RebuildContext,
-  restored: StoredState,
-  isLatest: boolean,
-): Promise<readonly NewerState[]> {
-  const { clusterId } = restored.map;
-  const isWanted = (map: ClusterMap): boolean =>
-    map.clusterId === clusterId ? !isLatest : replaces(map, restored.map);
-  // The object store may have another history than the backups, so each has its own entry.
-  const newest = new Map<string, NewerState>();
-  for (const store of new Set([context.from, context.to, context.backups ?? context.to])) {
-    await unlessUnreadable(async () => {
-      for await (const state of statesIn({ ...context, from: store, onProgress: () => {} }, isWanted)) {
-        const key = `${state.map.clusterId} ${state.backup === undefined ? 'checkpoints' : 'backups'}`;
-        const known = newest.get(key);
-        if (known === undefined || isNewer(state, known)) newest.set(key, state);
+export class NewerStates {
+  readonly #options: SourceOptions;
+  /** The objects that an earlier call found intact. */
+  readonly #verified = new Map<BackupStore['objects'], Set<string>>();
+
+  constructor(options: SourceOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the states, oldest first. @throws RebuildError if one is unreadable and the user has not accepted that. */
+  async read(plan: RestorePlan): Promise<readonly NewerState[]> {
+    if (this.#options.exact === true) return [];
+    return comparing(async () => {
+      const states: NewerState[] = [];
+      const intact: Candidate[] = [];
+      for await (const candidate of this.#inObjectStores(plan)) {
+        const state = await this.#verify(plan, candidate);
+        states.push(state);
+        if (!state.isDamaged) intact.push(candidate);
       }
+      for await (const candidate of inBackupStore(plan, intact)) states.push(await this.#verify(plan, candidate));
+      const countOf = ({ map }: NewerState): number => rebuiltOf(map).count;
+      return states.toSorted((a, b) => countOf(a) - countOf(b) || a.map.epoch - b.map.epoch);
     });
   }
-  const states: NewerState[] = [];
-  for (const [id, ofCluster] of Map.groupBy(newest.values(), ({ map }) => map.clusterId)) {
-    const heads = await otherHeads(ofCluster);
-    const allCount = id !== clusterId || heads.length > 0;
-    const counted = [...heads, ...ofCluster].filter((state) => allCount || isNewer(state, restored));
-    states.push(...counted.toSorted((a, b) => a.map.epoch - b.map.epoch));
+
+  async *#inObjectStores(plan: RestorePlan): AsyncGenerator<Candidate> {
+    const { context, stored, named } = plan;
+    const own = stored.map.clusterId;
+    const seen = new Set(named === undefined && this.#options.atMs === undefined ? [own] : []);
+    const stores =
+      named === undefined && context.from.objects !== context.to.objects ? [context.from, context.to] : [context.to];
+    for (const { objects, codec } of stores) {
+      for (const clusterId of await relatedClusters({ ...context, from: { objects, codec } }, stored.map)) {
+        if (seen.has(clusterId) || !(await hasUploads(objects, clusterId))) continue;
+        seen.add(clusterId);
+        const from = withSpares(plan, { objects, codec }, backupStoreOf(plan), clusterId);
+        const reading = { ...context, from, onProgress: () => {} };
+        const map = await readMap(reading, clusterId);
+        if (map === undefined && clusterId === own) {
+          const problems = [`the object store contains no intact manifest for cluster ${own}`];
+          yield { map: stored.map, shards: [], problems, store: from, hasLaterRows: false };
+        }
+        if (map === undefined || !continues(map, stored.map)) continue;
+        // The restored cluster has discarded this history with keep-history.
+        if ((await successorOf(from, clusterId)) === own) continue;
+        const state = await readLatest(reading, clusterId);
+        // The shards of a restored cluster that ran only briefly may have stored nothing yet.
+        const unwritten = clusterId === own ? [] : state.shards.filter(({ manifest }) => manifest === undefined);
+        const problems = state.problems.filter((problem) => !unwritten.map(missingData).includes(problem));
+        const hasLaterRows = clusterId !== own || hasLaterWrites(state, stored);
+        const mayBeNewer = map.epoch > stored.map.epoch || (map.epoch === stored.map.epoch && problems.length > 0);
+        if (hasLaterRows || mayBeNewer) yield { ...state, problems, store: from, hasLaterRows };
+      }
+    }
   }
-  return states;
+
+  async #verify({ context, stored, named }: RestorePlan, candidate: Candidate): Promise<NewerState> {
+    const { map, store, hasLaterRows } = candidate;
+    assertSupported(map);
+    const inPlace = { copyTo: undefined, damaged: new Map<string, string>() };
+    const objectsOf = (shard: StoredShard): readonly Source[] => sourcesOf({ from: store, to: store }, shard, inPlace);
+    const shared = new Set(stored.shards.flatMap(objectsOf).map(digestOf));
+    const verified = this.#verified.get(store.objects) ?? new Set();
+    this.#verified.set(store.objects, verified);
+    const damaged = new Map<string, string>();
+    const objects = hasLaterRows ? candidate.shards.flatMap(objectsOf).filter((one) => !shared.has(digestOf(one))) : [];
+    for (const [i, { object }] of objects.entries()) {
+      if (verified.has(object.name)) continue;
+      context.onProgress('objects of a newer state read', i, objects.length);
+      const damage = await irreparableDamage({ ...context, ...store, pace: async () => {} }, object);
+      if (damage !== undefined) damaged.set(object.name, `${object.name}: ${damage.message}`);
+      else if (!isReplaced(store, object)) verified.add(object.name);
+    }
+    const problems = [...candidate.problems, ...damaged.values()];
+    // A plan that has replaced a damaged object store with a backup has already accepted that damage.
+    const isAccepted = named !== undefined && this.#options.backup === undefined;
+    if (problems.length > 0 && !this.#options.skipDamaged && !isAccepted) throw damagedState(map.clusterId, problems);
+    const rowsBeside = (restored: StateRows): StateRows => {
+      const intact = new Map(restored.flatMap(({ sources }) => sources).map((source) => [digestOf(source), source]));
+      const readable = (source: Source): Source | never[] =>
+        shared.has(digestOf(source)) || damaged.has(source.object.name) ? (intact.get(digestOf(source)) ?? []) : source;
+      return candidate.shards.map((shard) => {
+        const sources = objectsOf(shard).flatMap(readable);
+        const hasGaps = shard.checkpoint === undefined || sources.length < objectsOf(shard).length;
+        return { ...shard.info, sources, hasGaps };
+      });
+    };
+    const asOfMs = Math.max(0, ...candidate.shards.map(({ checkpoint }) => checkpoint?.takenAtMs ?? 0));
+    return { map, asOfMs, hasLaterRows, isDamaged: problems.length > 0, rowsBeside };
+  }
 }
 
-/** Returns the last backup of each history of a cluster, other than the backup that is among its `states`. */
-async function otherHeads(states: readonly NewerState[]): Promise<readonly NewerState[]> {
-  const known = states.find(({ backup }) => backup !== undefined);
-  if (known === undefined) return [];
-  const heads = await readHeads(known.store, known.map.clusterId);
-  if (heads instanceof Error || heads.length === 1) return [];
-  return heads.filter(({ name }) => name !== known.backup).map((head) => stateOfBackup(known.store, head));
+/**
+ * Returns the clusters in `context.from` that continue the restored one. A bucket that others share may deny access to
+ * its list of clusters, or to their objects, so the `superseded-by` markers are followed too.
+ */
+async function relatedClusters(context: RebuildContext, restored: ClusterMap): Promise<ReadonlySet<ClusterId>> {
+  const related = new Set([restored.clusterId]);
+  for (const id of related) {
+    const by = await successorOf(context.from, id);
+    if (by !== undefined && by !== 'unknown') related.add(by);
+  }
+  try {
+    for await (const id of clustersIn(context.from.objects)) {
+      const map = await unlessUnreadable(async () => readMap(context, id));
+      if (isClusterMap(map) && continues(map, restored)) related.add(id);
+    }
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError) || error.retryable) throw error;
+  }
+  return related;
+}
+
+async function successorOf({ objects, codec }: BackupStore, clusterId: ClusterId): Promise<ClusterId | undefined> {
+  return unlessUnreadable(async () => supersededBy(objects, clusterId, (bytes) => codec.sha256Of(bytes)));
+}
+
+/** Omits a cluster's last backup if one of the `intact` states continues it. */
+async function* inBackupStore(plan: RestorePlan, intact: readonly Candidate[]): AsyncGenerator<Candidate> {
+  const { context, stored, named } = plan;
+  const backups = backupStoreOf(plan);
+  if (backups === undefined) return;
+  const clusters = new Set<ClusterId>();
+  for await (const { manifest } of backupsIn(backups, rejectionOrThrow))
+    if (!(manifest instanceof Error) && continues(manifest.map, stored.map)) clusters.add(manifest.clusterId);
+  for (const clusterId of clusters) {
+    const heads = await readHeads(backups, clusterId);
+    if (heads instanceof Error) throw heads;
+    const later = intact.filter(({ map }) => map.clusterId === clusterId);
+    const known = named === undefined && clusterId === stored.map.clusterId ? [stored, ...later] : later;
+    for (const head of heads.filter(({ name }) => name !== named?.name)) {
+      if (heads.length === 1 && known.some((state) => !hasLaterWrites(head, state))) continue;
+      const store = withSpares(plan, backups, named === undefined ? context.from : context.to, clusterId);
+      yield { map: head.map, shards: shardsOfBackup(head), problems: [], store, hasLaterRows: true };
+    }
+  }
+}
+
+function backupStoreOf({ context, named }: RestorePlan): BackupStore | undefined {
+  return named === undefined ? context.backups : context.from;
+}
+
+function withSpares(
+  { context: { chunkCopies } }: RestorePlan,
+  { objects, codec }: BackupStore,
+  other: BackupStore | undefined,
+  clusterId: ClusterId,
+): SourceStore {
+  const places = [
+    other && placeInStore('the other store', other, clusterId),
+    chunkCopies && placeOnVolume(chunkCopies),
+  ];
+  return { objects, codec, spares: { places: places.filter((one) => one !== undefined), damaged: new Map() } };
+}
+
+function digestOf({ object }: Source): string {
+  return object.contentDigest;
+}
+
+/** Returns whether `map` belongs to the restored cluster, or to one that has taken its place. */
+function continues(map: ClusterMap, restored: ClusterMap): boolean {
+  if (map.clusterId === restored.clusterId) return true;
+  const { origin, count, isCopy = false } = rebuiltOf(map);
+  // A history that keep-history has saved has the count of the cluster that displaced it.
+  return !isCopy && origin === rebuiltOf(restored).origin && count >= rebuiltOf(restored).count;
+}
+
+function damagedState(clusterId: ClusterId, problems: readonly string[]): RebuildError {
+  return new RebuildError(
+    (names) =>
+      `a newer state of cluster ${clusterId} is damaged, so the restore cannot tell which access was withdrawn there. Pass ` +
+      `${names.skipDamaged} to compare with what remains of it, or ${names.exact} to restore without a comparison, ` +
+      `which revives revoked keys and purged links\n${problems.join('\n')}`,
+  );
+}
+
+/** Runs a step of the comparison. @throws RebuildError, which names the way to restore without it */
+export async function comparing<T>(step: () => Promise<T>): Promise<T> {
+  try {
+    return await step();
+  } catch (error) {
+    if (!(isDamage(error) || error instanceof ObjectStoreError || error instanceof DecodeError)) throw error;
+    throw new RebuildError(
+      (names) =>
+        `the restore cannot tell which access was withdrawn after the restored state: ${error.message}\nTry again, or pass ` +
+        `${names.exact} to restore without a comparison, which revives revoked keys and purged links`,
+      { cause: error },
+    );
+  }
 }
 
 /** Damage or an outage may be the reason for the restore, so neither must stop it. */
@@ -78,40 +247,8 @@ export async function unlessUnreadable<T>(read: () => Promise<T>): Promise<T | u
   }
 }
 
-async function* statesIn(context: RebuildContext, isWanted: (map: ClusterMap) => boolean): AsyncGenerator<NewerState> {
-  const store = context.from;
-  for await (const clusterId of clustersIn(store.objects)) {
-    const map = await readMap(context, clusterId);
-    if (!isClusterMap(map) || !isWanted(map) || !(await hasUploads(store.objects, clusterId))) continue;
-    const stored = await unlessUnreadable(async () => readBackup(context, clusterId));
-    yield { store, map, shards: stored?.problems.length === 0 ? stored.shards : undefined };
-  }
-  for await (const { manifest: backup } of backupsIn(store, rejectionOrThrow)) {
-    if (backup instanceof Error || !isWanted(backup.map)) continue;
-    yield stateOfBackup(store, backup);
-  }
-}
-
-function stateOfBackup(store: BackupStore, backup: BackupManifest): NewerState {
-  return { store, backup: backup.name, map: backup.map, shards: shardsOfBackup(backup) };
-}
-
 export function shardsOfBackup({ map, shards }: BackupManifest): readonly StoredShard[] {
   return map.shards.flatMap((info) =>
     shards.filter(({ manifest }) => manifest.shard === info.id).map((shard) => ({ ...shard, info })),
   );
-}
-
-function replaces(map: ClusterMap, earlier: ClusterMap): boolean {
-  const { origin, count, isCopy = false } = rebuiltOf(map);
-  return !isCopy && origin === rebuiltOf(earlier).origin && count > rebuiltOf(earlier).count;
-}
-
-/** Compares two states of one cluster without their dates, which a wrong clock may have written. */
-function isNewer(a: StoredState, b: StoredState): boolean {
-  return a.map.epoch === b.map.epoch ? revisionsOf(a) > revisionsOf(b) : a.map.epoch > b.map.epoch;
-}
-
-function revisionsOf({ shards = [] }: StoredState): number {
-  return shards.reduce((sum, { checkpoint }) => sum + (checkpoint?.revision ?? 0), 0);
 }

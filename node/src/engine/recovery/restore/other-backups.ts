@@ -9,7 +9,7 @@ import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { readBackupManifest, readCatalog } from '../backup/catalog.ts';
 import { readDocumentOrError, rejectionOrThrow } from '../backup/damage.ts';
-import type { StoredCluster } from './read-backup.ts';
+import type { StoredCluster, StoredShard } from './read-backup.ts';
 
 /** A store that hangs must not delay a restore that may not need it. */
 const probeTimeoutMs = 5000;
@@ -59,9 +59,13 @@ export function isOfSameData({ map }: BackupManifest, stored: StoredCluster): bo
   return map.clusterId === stored.map.clusterId || (!isCopy && origin === rebuiltOf(stored.map).origin);
 }
 
-/** Returns whether the backup has writes that the stored state lacks. */
-export function hasLaterWrites(backup: BackupManifest, { shards }: StoredCluster): boolean {
-  return backup.shards.some(({ checkpoint }) => {
+/** Returns whether a backup or another state has writes that the stored state lacks. */
+export function hasLaterWrites(
+  other: { readonly shards: readonly Pick<StoredShard, 'checkpoint'>[] },
+  { shards }: Pick<StoredCluster, 'shards'>,
+): boolean {
+  return other.shards.some(({ checkpoint }) => {
+    if (checkpoint === undefined) return false;
     const stored = shards.find(({ info }) => info.id === checkpoint.shard);
     // Splits and merges give their shards higher IDs.
     if (stored === undefined) return shards.every(({ info }) => info.id < checkpoint.shard);

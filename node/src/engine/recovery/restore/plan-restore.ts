@@ -10,7 +10,7 @@ import { latestBackup } from '@shortlink/common/backup-name.ts';
 import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
 import { checkpointPrefix, checkpointRowsPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
-import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
+import type { ClusterMap, ClusterPolicy, ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import { listObjects } from '../../cold/object-store/documents.ts';
 import { clustersIn, hasManifest } from '../backup/find-clusters.ts';
@@ -59,6 +59,14 @@ export interface SourceOptions {
   readonly resumes: boolean;
   /** Skips missing or damaged chunks, checkpoints and shard manifests instead of failing. */
   readonly skipDamaged: boolean;
+  /** Restores the state as it was, including the access that was withdrawn later. */
+  readonly exact?: boolean | undefined;
+  /** How long the new cluster keeps deleted links. Without it, later links are not put in the trash. */
+  readonly historyMs?: number | undefined;
+  /** Settings that override those of the old cluster. */
+  readonly policy?: Partial<ClusterPolicy>;
+  /** True if the user has not said where the new cluster makes backups, which they must if the old one made any. */
+  readonly lacksBackupChoice?: boolean | undefined;
   /** True if the restore replaces a volume that still exists, and must stay usable if the restore fails. */
   readonly replaces?: boolean | undefined;
   /** The node to which that volume belongs, if that is known. Its cluster is superseded too. */

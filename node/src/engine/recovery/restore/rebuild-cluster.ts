@@ -15,9 +15,8 @@ import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { copyChunks } from './copy-chunks.ts';
 import { countRebuilds } from './count-rebuilds.ts';
-import type { Undone } from './find-undone.ts';
-import { withLostHosts } from './lost-hosts.ts';
 import { NewVolumes } from './new-volumes.ts';
+import { NewerStates } from './newer-states.ts';
 import { openSource } from './open-source.ts';
 import { planRestore } from './plan-restore.ts';
 import type { SourceOptions } from './plan-restore.ts';
@@ -27,15 +26,14 @@ import type { RebuildContext } from './rebuild-context.ts';
 import { assertDiscardable, findReplaced, markReplaced, stoppedAmong } from './replaced-clusters.ts';
 import { restoreShard, timeOf } from './restore-shard.ts';
 import type { RestoredShard } from './restore-shard.ts';
-import { summarize } from './restore-summary.ts';
+import { assertBackupChoice, summarize } from './restore-summary.ts';
 import type { RestoreSummary } from './restore-summary.ts';
 import { stageShards } from './stage-shards.ts';
+import { findWithdrawals } from './withdrawals.ts';
 
 export interface RebuildOptions extends SourceOptions {
   /** Takes over the old cluster's objects without copying them. The old cluster must be permanently gone. */
   readonly adopt: boolean;
-  /** Settings that override those of the old cluster. */
-  readonly policy: Partial<ClusterPolicy>;
   /** Opens an empty RocksDB for each node, in order. The caller closes them. */
   readonly openVolumes: () => Promise<readonly KvEngine[]>;
   /**
@@ -72,8 +70,9 @@ export interface RebuildReport extends RestoreSummary {
  * Restores a cluster from its object store or a backup onto empty volumes.
  *
  * The restore selects the source, copies or adopts the chunks, writes each shard's checkpoint rows to the new replicas,
- * and publishes the new cluster map. The nodes then start as members of the new cluster. The only objects written under
- * the old cluster's prefix are the liveness probe and the `superseded-by` marker. With `options.copy`, neither is.
+ * withdraws what a newer state has withdrawn, and publishes the new cluster map. The nodes then start as members of the
+ * new cluster. The only objects written under the old cluster's prefix are the liveness probe and the `superseded-by`
+ * marker. With `options.copy`, neither is.
  * @throws RebuildError, ObjectStoreError. The restore can then be retried with new volumes.
  */
 export async function rebuildCluster(given: RebuildContext, options: RebuildOptions): Promise<RebuildReport> {
@@ -82,13 +81,20 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
   const plan = await planRestore(given, options);
   const { context } = plan;
   await assertDiscardable(context, plan.stored.map, options);
+  await assertBackupChoice(plan, options);
+  // The newer states are verified before the old cluster is superseded, and found again once it can add nothing to them.
+  const newerStates = new NewerStates(options);
+  const verified = await newerStates.read(plan);
   const { backup, clusterId, usedRevision, rebuildsInBackups } = await openSource(plan, options);
+  const newer = options.copy === true ? verified : await newerStates.read({ ...plan, stored: backup });
   const from = backup.map.clusterId;
   const replaced = await findReplaced(context, backup.map, options);
   const stopped = await stoppedAmong(context, replaced);
   const copyTo = options.adopt ? undefined : clusterId;
   const damaged = await copyChunks(context, backup, { copyTo, skipDamaged: options.skipDamaged });
-  const summary = await summarize({ ...plan, stored: backup, damaged }, options, copyTo);
+  const copied = { ...plan, stored: backup, damaged };
+  const withdrawals = await findWithdrawals(copied, options, copyTo, newer);
+  const summary = await summarize(copied, withdrawals, copyTo);
   const { rebuilt, revision, problems } = await countRebuilds(context, backup.map, clusterId, rebuildsInBackups);
   const policy = { ...options.policy, rebuilt: options.copy === true ? { ...rebuilt, isCopy: true } : rebuilt };
   const target = {
@@ -96,6 +102,7 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
     damaged,
     usedRevision: Math.max(usedRevision, revision),
     offsetMs: timeOffsetMs(backup.map),
+    changesOf: withdrawals.changesOf,
   };
   const { shardReplicas } = { ...backup.map.policy, ...policy };
   const haveSameRows = options.nodes.length > 1 && options.nodes.length <= shardReplicas;
@@ -103,7 +110,7 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
     ? await options.prefillVolumes?.(async (store) => stageShards(context, store, backup.shards, target))
     : undefined;
   const volumes = new NewVolumes(await options.openVolumes(), options.nodes, context.random);
-  const state = newState(backup, { clusterId, from, nodes: volumes.nodes, policy, undone: summary.undone });
+  const state = newState({ ...backup, map: withdrawals.map }, { clusterId, from, nodes: volumes.nodes, policy });
   const map = defined(state.map, 'map of a new cluster');
   const shards: ShardReport[] = [];
   for (const shard of backup.shards) {
@@ -142,18 +149,15 @@ function notSupersededText(clusterId: ClusterId): string {
 }
 
 function newState(
-  backup: StoredCluster,
+  { map, shards }: StoredCluster,
   params: {
     readonly clusterId: ClusterId;
     readonly from: ClusterId;
     readonly nodes: NewVolumes['nodes'];
     readonly policy: Partial<ClusterPolicy>;
-    readonly undone: Undone;
   },
 ): MetaState {
   const { clusterId, nodes: founders, from } = params;
-  const { shards } = backup;
-  const map = withLostHosts(backup.map, params.undone.hosts ?? []);
   // Without `formedForLevel`, the restored cluster also looks people up by the legacy ID of their address.
   const policy = { ...map.policy, ...params.policy, formedForLevel: undefined };
   const record = { clusterId, founders, initialShards: map.shards.length, policy };
@@ -167,10 +171,10 @@ function newState(
   // minimum, the cluster raises it when it starts.
   const level = levelOf(map);
   if (state.map === undefined) return state;
-  const { hostsToRetire } = map;
-  if (level === firstLevel) return { ...state, map: { ...state.map, hostsToRetire } };
+  const { hostsToRetire, bans } = map;
+  if (level === firstLevel) return { ...state, map: { ...state.map, hostsToRetire, bans } };
   // Keep the token revocations, because a salvaged volume still has the key with which its node signed tokens.
-  const { domains, retiredHosts, sharedHosts, bans, deniedTokens, tokensEndedMs, caches } = map;
+  const { domains, retiredHosts, sharedHosts, deniedTokens, tokensEndedMs, caches } = map;
   const kept = { domains, retiredHosts, hostsToRetire, sharedHosts, bans, deniedTokens, tokensEndedMs };
   const restored = { ...state.map, version: mapVersionAt(level), level, ...kept };
   return { ...state, map: { ...withRestoredCaches(restored, caches), clock: map.clock } };

@@ -40,6 +40,7 @@ export const flagNames = {
   discard: '--discard',
   takeOver: '--take-over',
   skipDamaged: '--skip-damaged',
+  exact: '--exact',
 };
 
 export type SettingNames = Readonly<typeof flagNames>;

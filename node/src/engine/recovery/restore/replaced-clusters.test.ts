@@ -50,7 +50,9 @@ it('a second restore supersedes the first, which its dry run only names', async 
 });
 
 it('an unattended restore discards the uploads of an earlier one only if it names that cluster', async () => {
-  const { objects, contextOf, restore, first } = await restoredOnce();
+  const { objects, contextOf, restore: restoreWith, first } = await restoredOnce();
+  // The uploads are not real manifests, so they cannot be compared.
+  const restore = async (options: Partial<RebuildOptions>) => restoreWith({ ...options, exact: true });
   const upload = async (clusterId: string) =>
     contextOf().to.objects.put(shardManifestName(clusterId, 1, 1), Uint8Array.of(1), { timeoutMs: 1000 });
   await upload(first);

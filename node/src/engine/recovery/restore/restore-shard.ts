@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
-import type { ClusterId } from '@shortlink/common/ids.ts';
+import type { ClusterId, Revision } from '@shortlink/common/ids.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import type { StoredChunk } from '../../../core/backup/manifests.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
@@ -9,12 +10,13 @@ import type { ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
 import { encodeChunkRecord, encodeGarbageRecord } from '../../../core/lifecycle/records-codec.ts';
 import type { GarbageRecord } from '../../../core/lifecycle/types.ts';
-import { firstGeneration, namespaces, objectKey } from '../../../core/statemachine/rows/keys.ts';
-import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
+import { firstGeneration, generationKey, namespaces, objectKey } from '../../../core/statemachine/rows/keys.ts';
+import type { Namespace, ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { newGeneration } from '../../../core/statemachine/state/shard-state.ts';
 import type { GenerationInfo, ShardState } from '../../../core/statemachine/state/shard-state.ts';
 import { reshardingLevel } from '../../../core/stored-levels.ts';
-import { hotRows, placedRows } from './hot-rows.ts';
+import { hotRows, placedChange, placedRows } from './hot-rows.ts';
+import type { ChangedRow } from './hot-rows.ts';
 import type { NewCopy, NewVolumes } from './new-volumes.ts';
 import type { StoredShard } from './read-backup.ts';
 import type { RebuildContext } from './rebuild-context.ts';
@@ -24,6 +26,11 @@ import type { RebuildContext } from './rebuild-context.ts';
  * send them as preconditions. A shard would need several hours at its peak write rate to use this many revisions.
  */
 const revisionGap = 2 ** 28;
+
+/** Returns new rows. The revision is above all others in their shard. */
+export type ChangeRows = (revision: Revision) => readonly ChangedRow[];
+
+type Changes = readonly { readonly rows: ChangeRows }[];
 
 export interface ShardTarget {
   /** The shard's entry in the new cluster's map. */
@@ -36,6 +43,8 @@ export interface ShardTarget {
   readonly usedRevision: number;
   /** The total of the old cluster's corrections of the time. */
   readonly offsetMs: number;
+  /** Returns the changes that are written on top of a shard's restored rows. */
+  readonly changesOf: (shard: StoredShard) => AsyncIterable<Changes> | Iterable<Changes>;
 }
 
 export type ShardSink = Pick<NewVolumes, 'copiesOf' | 'bootstrapShard'>;
@@ -75,7 +84,13 @@ export async function restoreShard(
     }
   }
   writeRows(copies, info, (scope) => recordsOf(shard, target, scope));
-  const revision = Math.max(hot.maxRevision, target.usedRevision, ...revisionsOf(shard)) + revisionGap;
+  const checkpointRows = hot.generation.rows;
+  let revision = Math.max(hot.maxRevision, target.usedRevision, ...revisionsOf(shard)) + revisionGap;
+  for await (const changes of target.changesOf(shard)) {
+    const rows = changes.flatMap((change) => change.rows(++revision));
+    for (const row of rows) hot.add(row, hotValue(copies, info, generation, row));
+    writeRows(copies, info, (scope) => rows.flatMap((row) => placedChange(scope, generation, row, form)));
+  }
   const { offsetMs } = target;
   const epochOffsetMs = Math.max(0, (checkpoint?.idempotencyEpochs[0] ?? 0) - timeOf(shard));
   const known: Partial<ShardState> = {
@@ -90,7 +105,7 @@ export async function restoreShard(
     idempotencyEpochs: [...(checkpoint?.idempotencyEpochs ?? [])],
   };
   volumes.bootstrapShard(info.id, copies, known);
-  return { hotRows: hot.generation.rows, revision };
+  return { hotRows: checkpointRows, revision };
 }
 
 /** Returns a generation ID above all those of the old shard. */
@@ -165,6 +180,17 @@ function writeRows(
   }
 }
 
+/** Returns the value that the new replicas already have for a row in their active generation. */
+function hotValue(
+  [copy]: readonly NewCopy[],
+  { id: shard }: ShardInfo,
+  generation: number,
+  { key }: ChunkRow,
+): Uint8Array | undefined {
+  const { store, slot } = defined(copy, 'a replica of a restored shard');
+  return store.get('state', generationKey(key[0] as Namespace, { shard, slot }, generation, key.subarray(1)));
+}
+
 /** Counts the rows of the new active generation. */
 class HotTotals {
   maxRevision = 0;
@@ -180,14 +206,14 @@ class HotTotals {
     return this.#generation;
   }
 
-  add({ key, value }: ChunkRow): void {
+  add({ key, value }: ChunkRow, replaced?: Uint8Array): void {
     if (key[0] === namespaces.idempotency) return;
     const { rows, bytes } = this.#generation;
     this.maxRevision = Math.max(this.maxRevision, describeCheckpointRow(key, value).revision ?? 0);
     this.#generation = {
       ...this.#generation,
-      rows: rows + 1,
-      bytes: bytes + key.length + value.length,
+      rows: replaced === undefined ? rows + 1 : rows,
+      bytes: bytes + value.length + (replaced === undefined ? key.length : -replaced.length),
       startedAtMs: this.#startedAtMs,
     };
   }

@@ -4,20 +4,28 @@ import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { isSuperseded } from './choose-source.ts';
 import { countLinks } from './count-links.ts';
 import type { LinkCount } from './count-links.ts';
-import { findUndone } from './find-undone.ts';
-import type { Undone } from './find-undone.ts';
+import { madeBackups, pausedWebhooks, wasOpen } from './inherited-settings.ts';
 import { replacementsIn } from './intact-copies.ts';
 import type { Replacement } from './intact-copies.ts';
-import { unlessUnreadable } from './newer-states.ts';
+import type { LostHost } from './lost-hosts.ts';
+import { NewerStates, unlessUnreadable } from './newer-states.ts';
 import { findOtherClusters } from './other-clusters.ts';
 import type { OtherCluster } from './other-clusters.ts';
 import { planRestore } from './plan-restore.ts';
 import type { RestorePlan, SourceOptions } from './plan-restore.ts';
 import { newerCheckpointAtMs } from './read-backup.ts';
 import type { RebuildContext } from './rebuild-context.ts';
+import { RebuildError } from './rebuild-context.ts';
 import { findReplaced } from './replaced-clusters.ts';
-import { sourcesOf } from './stored-rows.ts';
-import { showsAuthentication } from './undone-rows.ts';
+import { rowsOfState } from './state-rows.ts';
+import { findWithdrawals } from './withdrawals.ts';
+import type { Withdrawals, Withdrawn } from './withdrawals.ts';
+
+/** What the user has to set up again. A list is undefined if it could not be determined. */
+export interface Undone {
+  readonly hosts: readonly LostHost[] | undefined;
+  readonly pausedWebhooks: readonly string[] | undefined;
+}
 
 export interface RestoreSummary extends LinkCount {
   readonly from: ClusterId;
@@ -36,7 +44,9 @@ export interface RestoreSummary extends LinkCount {
   /** The clusters besides the source that have backups in the backup store. */
   readonly otherClusters: readonly OtherCluster[];
   readonly undone: Undone;
-  /** Whether the restored data shows that the old cluster authenticated its clients. */
+  /** What stays withdrawn. Undefined for an exact restore. */
+  readonly withdrawn: Withdrawn | undefined;
+  /** False only if there was no old cluster, or the restored data shows that it accepted every client. */
   readonly hadAuthentication: boolean;
   readonly shards: readonly { readonly shard: ShardId; readonly asOfMs: number | null }[];
   /** The damaged objects that were read from another place. */
@@ -49,37 +59,54 @@ export interface RestoreSummary extends LinkCount {
 /** Writes nothing. @throws RebuildError, ObjectStoreError */
 export async function previewRestore(context: RebuildContext, options: SourceOptions): Promise<RestoreSummary> {
   const plan = await planRestore(context, { ...options, isDryRun: true });
+  await assertBackupChoice(plan, options);
   const superseded = await findReplaced(plan.context, plan.stored.map, options);
-  return { ...(await summarize(plan, options, undefined)), superseded };
+  const withdrawals = await findWithdrawals(plan, options, undefined, await new NewerStates(options).read(plan));
+  return { ...(await summarize(plan, withdrawals, undefined)), superseded };
+}
+
+/** @throws RebuildError if the restore would end the backups of a cluster, without the user's decision. */
+export async function assertBackupChoice(plan: RestorePlan, { lacksBackupChoice }: SourceOptions): Promise<void> {
+  if (lacksBackupChoice !== true) return;
+  const { context, stored, damaged } = plan;
+  const { clusterId } = stored.map;
+  const rows = rowsOfState(context, stored.shards, { copyTo: undefined, damaged });
+  if ((await unlessUnreadable(async () => madeBackups(rows, clusterId))) !== true) return;
+  throw new RebuildError(
+    `cluster ${clusterId} made backups, but its options are not stored; continue them with --set backup.url=URL and ` +
+      'its other backup.* options, or end them with --set backup.url=',
+  );
 }
 
 /** `copyTo` is the cluster to which the chunks have been copied, if any. */
 export async function summarize(
   plan: RestorePlan,
-  { atMs }: SourceOptions,
+  { withdrawn, hosts, removedLinks }: Withdrawals,
   copyTo: ClusterId | undefined,
 ): Promise<Omit<RestoreSummary, 'superseded'>> {
   const { context, stored, named, damaged, notes } = plan;
   const problems = [...stored.problems, ...notes];
-  const isLatest = atMs === undefined && named === undefined && notes.length === 0;
+  const isImported = stored.map.nodes.length === 0;
   const replaced = replacementsIn(context.from);
   const linkCount = await countLinks(context, stored.shards, { copyTo, damaged });
-  const objects = stored.shards.map((shard) => sourcesOf(context, shard, { copyTo, damaged }));
+  const rows = rowsOfState(context, stored.shards, { copyTo, damaged });
   // A plan that has chosen the backup has already found the later checkpoints unusable.
   const newerAtMs = named === undefined || notes.length > 0 ? undefined : await newerCheckpointAtMs(context, stored);
   const isSourceSuperseded =
     newerAtMs !== undefined && (await unlessUnreadable(async () => isSuperseded(context.to, stored.map.clusterId)));
   return {
     from: stored.map.clusterId,
-    imported: stored.map.nodes.length === 0 || undefined,
+    imported: isImported || undefined,
     backup: named?.name,
     backupAtMs: named?.startedAtMs,
     newerCheckpointAtMs: newerAtMs,
     isSourceSuperseded: isSourceSuperseded === false ? undefined : true,
     otherClusters: await findOtherClusters(plan),
     ...linkCount,
-    undone: await findUndone(context, stored, { copyTo, damaged, isLatest, ...linkCount }),
-    hadAuthentication: (await unlessUnreadable(async () => showsAuthentication(objects))) ?? true,
+    links: linkCount.links - removedLinks,
+    undone: { hosts, pausedWebhooks: await unlessUnreadable(async () => pausedWebhooks(rows)) },
+    withdrawn,
+    hadAuthentication: !isImported && (await unlessUnreadable(async () => wasOpen(rows))) !== true,
     shards: stored.shards.map(({ info, checkpoint }) => ({ shard: info.id, asOfMs: checkpoint?.takenAtMs ?? null })),
     replaced,
     damaged: [...damaged].map(([name, problem]) => ({ name, problem })),

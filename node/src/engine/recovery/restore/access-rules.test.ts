@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from 'vitest';
+import type { ApiKey } from '../../../services/people/api-keys.ts';
+import { noAccount, tombstone } from '../../../services/people/user-record.ts';
+import type { StoredUser } from '../../../services/people/user-record.ts';
+import { laterPerson, remainingKey, remainingPerson, remainingReport, remainingTeam } from './access-rules.ts';
+
+const key: ApiKey = { id: 'k', name: 'ci', role: 'editor', creatorId: 'ci', hashes: [], createdAtMs: 1, createdBy: '' };
+const base = { ...noAccount, id: 'a', name: 'Ann', disabled: false, createdAtMs: 1, lastSignInAtMs: 1 };
+const invitation = { role: 'editor', sessionEpoch: '1', invitedBy: [] } as const;
+const invited: StoredUser = { ...base, invited: invitation };
+const signedIn: StoredUser = { ...base, issuer: 'https://id.test', subject: 'ann', groups: ['admins', 'staff'] };
+
+it.each<[Partial<ApiKey>, Partial<ApiKey>]>([
+  [{ revokedAtMs: 5 }, { revokedAtMs: 5 }],
+  [{ role: 'viewer' }, { role: 'viewer' }],
+  [{ role: 'auditor' }, { role: 'auditor' }],
+  [{ expiresAtMs: 7 }, { expiresAtMs: 7 }],
+  [{ role: 'admin', requestsPerMinute: 1, lastUsedAtMs: 3 }, {}],
+])('of the later change %j to a key, %j remains', (change, kept) => {
+  expect(remainingKey(key, { ...key, ...change })).toEqual({ ...key, ...kept });
+});
+
+it('a key keeps its earlier expiry', () => {
+  const expiring = { ...key, expiresAtMs: 7 };
+  expect(remainingKey(expiring, key)).toBe(expiring);
+});
+
+it.each<[string, StoredUser, StoredUser, Partial<StoredUser>]>([
+  ['is disabled', signedIn, { ...signedIn, disabled: true }, { disabled: true }],
+  ['is enabled', { ...signedIn, disabled: true }, signedIn, {}],
+  ['loses a group', signedIn, { ...signedIn, groups: ['staff'] }, { groups: ['staff'] }],
+  ['gains a group', { ...signedIn, groups: ['staff'] }, signedIn, {}],
+  ['moves to the provider', invited, signedIn, { ...signedIn, invited: undefined }],
+  ['is promoted', invited, { ...invited, invited: { ...invitation, role: 'admin' } }, {}],
+  ...[{ role: 'member' } as const, { sessionEpoch: '2' }, { externalId: 'leaver' }].map(
+    (change): [string, StoredUser, StoredUser, Partial<StoredUser>] => {
+      const after = { invited: { ...invitation, ...change } };
+      return [`gets ${JSON.stringify(change)}`, invited, { ...invited, ...after }, after];
+    },
+  ),
+  [
+    'returns after a deletion, and is disabled',
+    tombstone('a'),
+    { ...signedIn, disabled: true },
+    { ...signedIn, disabled: true, isTombstone: undefined },
+  ],
+])('a person who later %s', (_, restored, newer, kept) => {
+  expect(remainingPerson(restored, newer, newer)).toEqual({ ...restored, ...kept });
+});
+
+it('a deleted person stays deleted, and a merged one has no more access than the target', () => {
+  expect(remainingPerson(signedIn, tombstone('a'), undefined)).toEqual(tombstone('a'));
+  const merged = tombstone('a', 'b');
+  expect(remainingPerson(signedIn, merged, signedIn)).toBe(signedIn);
+  expect(remainingPerson(signedIn, merged, { ...signedIn, disabled: true })).toEqual({ ...signedIn, disabled: true });
+  expect(remainingPerson(signedIn, merged, tombstone('b')).disabled).toBe(true);
+  expect(remainingPerson(invited, merged, signedIn).disabled).toBe(true);
+});
+
+it('a person who came later is kept only if they are disabled', () => {
+  expect([laterPerson(signedIn), laterPerson(tombstone('a', 'b'))]).toEqual([undefined, undefined]);
+  expect(laterPerson({ ...signedIn, disabled: true })).toEqual({ ...signedIn, disabled: true });
+});
+
+it('a team keeps only the members and groups of both states', () => {
+  const team = { name: 'news', members: ['a', 'b'], groups: ['staff'] };
+  expect(remainingTeam(team, { members: ['b', 'c'], groups: ['staff', 'all'] })).toEqual({ ...team, members: ['b'] });
+  expect(remainingTeam(team, { members: ['a', 'b', 'c'], groups: ['staff'] })).toBe(team);
+  expect(remainingTeam(team, undefined)).toEqual({ name: 'news', members: [], groups: [] });
+});
+
+it('a report keeps a later limit, and regains one that was lifted', () => {
+  const limited = { domain: 'a.test' };
+  expect([remainingReport({}, limited), remainingReport(limited, {})]).toEqual([limited, limited]);
+});

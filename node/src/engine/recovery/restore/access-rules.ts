@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides what remains of a key, person, team or shared report, given its restored and its newer version. A rule returns
+// the restored version itself if nothing was withdrawn, and never gives more access than the newer version does.
+// The types name only the stored fields that the rules read. All other fields are preserved.
+import { roles } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/roles.ts';
+import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+
+export interface Key {
+  readonly name: string;
+  readonly role: Role | 'custom';
+  readonly expiresAtMs?: number | undefined;
+  readonly revokedAtMs?: number | undefined;
+}
+
+interface Invited {
+  readonly role: Role;
+  readonly sessionEpoch: string;
+  readonly externalId?: string | undefined;
+}
+
+export interface Person {
+  readonly issuer: string;
+  readonly subject: string;
+  readonly objectId?: string | undefined;
+  readonly name: string;
+  readonly email?: string | undefined;
+  readonly isEmailUnverified?: boolean | undefined;
+  readonly groups: readonly string[];
+  readonly disabled: boolean;
+  readonly invited?: Invited | undefined;
+  readonly isTombstone?: boolean | undefined;
+  readonly mergedInto?: string | undefined;
+  readonly unfinishedMerge?: string | undefined;
+}
+
+export interface Team {
+  readonly groups: readonly string[];
+  readonly members: readonly string[];
+}
+
+export interface Report {
+  readonly domain?: string | undefined;
+}
+
+export const isKey = hasFields<Key>({
+  name: isText,
+  role: isOneOf(...roles, 'custom'),
+  expiresAtMs: isOptional(isCount),
+  revokedAtMs: isOptional(isCount),
+});
+
+export const isPerson = hasFields<Person>({
+  issuer: isText,
+  subject: isText,
+  objectId: isOptional(isText),
+  name: isText,
+  email: isOptional(isText),
+  isEmailUnverified: isOptional(isFlag),
+  groups: isListOf(isText),
+  disabled: isFlag,
+  invited: isOptional(
+    hasFields<Invited>({ role: isOneOf(...roles), sessionEpoch: isText, externalId: isOptional(isText) }),
+  ),
+  isTombstone: isOptional(isFlag),
+  mergedInto: isOptional(isText),
+  unfinishedMerge: isOptional(isText),
+});
+
+export const isTeam = hasFields<Team>({ groups: isListOf(isText), members: isListOf(isText) });
+export const isReport = hasFields<Report>({ domain: isOptional(isText) });
+
+/** For each role, the other roles that permit nothing more. */
+const includedRoles: Readonly<Record<Role, readonly Role[]>> = {
+  viewer: [],
+  member: [],
+  contributor: ['viewer', 'member'],
+  editor: ['viewer', 'member', 'contributor'],
+  auditor: ['viewer'],
+  admin: roles,
+};
+
+/** Undoes a promotion, and keeps any other change. */
+function remainingRole(restored: Role, newer: Role): Role {
+  return includedRoles[newer].includes(restored) ? restored : newer;
+}
+
+export function remainingKey(restored: Key, newer: Key): Key {
+  const role =
+    restored.role === 'custom' || newer.role === 'custom' ? restored.role : remainingRole(restored.role, newer.role);
+  const endsSooner = (newer.expiresAtMs ?? Infinity) < (restored.expiresAtMs ?? Infinity);
+  return withFields(restored, {
+    role,
+    expiresAtMs: (endsSooner ? newer : restored).expiresAtMs,
+    revokedAtMs: restored.revokedAtMs ?? newer.revokedAtMs,
+  });
+}
+
+/** `target` is the person into whom the newer state has merged this one, directly or through others. */
+export function remainingPerson(restored: Person, newer: Person, target: Person | undefined): Person {
+  if (restored.isTombstone === true) return (restored.mergedInto === undefined && laterPerson(newer)) || restored;
+  if (newer.isTombstone === true) {
+    if (newer.mergedInto === undefined) return newer;
+    // The merge is undone, but it has ended the role of an invitation, and the target's offboarding covers the source.
+    const hasEnded = restored.invited !== undefined || target?.disabled !== false;
+    return withFields(restored, { disabled: restored.disabled || hasEnded });
+  }
+  const person = withFields(restored, { disabled: restored.disabled || newer.disabled });
+  if (newer.invited === undefined) return withProfile(person, newer);
+  if (restored.invited === undefined) return person;
+  const invited = withFields(restored.invited, {
+    role: remainingRole(restored.invited.role, newer.invited.role),
+    sessionEpoch: newer.invited.sessionEpoch,
+    externalId: newer.invited.externalId ?? restored.invited.externalId,
+  });
+  return withFields(person, { invited });
+}
+
+/** The provider's account decides a person's role and their deactivation, and the next sign-in would replace it anyway. */
+function withProfile(person: Person, { issuer, subject, objectId, email, isEmailUnverified, groups }: Person): Person {
+  const changed = withFields(person, { issuer, subject, objectId, email, isEmailUnverified, invited: undefined });
+  const hasLostGroup = person.groups.some((group) => !groups.includes(group));
+  return changed !== person || hasLostGroup ? { ...changed, groups } : person;
+}
+
+/** Returns what is kept of a person who came later. Without a record, one who was disabled could sign in again. */
+export function laterPerson(newer: Person): Person | undefined {
+  if (!newer.disabled || newer.isTombstone === true) return undefined;
+  return { ...newer, mergedInto: undefined, unfinishedMerge: undefined };
+}
+
+/** A deleted team returns without members. */
+export function remainingTeam(restored: Team, newer: Team = { groups: [], members: [] }): Team {
+  const common = (list: keyof Team): readonly string[] => {
+    const kept = restored[list].filter((entry) => newer[list].includes(entry));
+    return kept.length < restored[list].length ? kept : restored[list];
+  };
+  return withFields(restored, { groups: common('groups'), members: common('members') });
+}
+
+export function remainingReport(restored: Report, newer: Report): Report {
+  return newer.domain === undefined || newer.domain === restored.domain ? restored : newer;
+}
+
+/** Returns `value` itself if it already has these fields. */
+function withFields<T extends object>(value: T, fields: Partial<T>): T {
+  const isSame = (Object.keys(fields) as (keyof T)[]).every((name) => fields[name] === value[name]);
+  return isSame ? value : { ...value, ...fields };
+}

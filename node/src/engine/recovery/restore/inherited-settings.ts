@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads what a restored state shows about the old cluster's settings. Node options themselves are not stored.
+// All functions throw ChunkCorruptError, ObjectMissingError and ObjectStoreError.
+import type { ClusterId } from '@shortlink/common/ids.ts';
+import { hasFields, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { readShape } from '../../../core/cluster/map-codec.ts';
+import { decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
+import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
+import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
+import { tableRows } from './state-rows.ts';
+import type { StateRows } from './state-rows.ts';
+
+const isWebhookList = isListOf(
+  hasFields<{ id: string; paused?: string | undefined }>({ id: isText, paused: isOptional(isText) }),
+);
+const hasClusterId = hasFields<{ clusterId: string }>({ clusterId: isText });
+/** The credential of audited requests while authentication is disabled. */
+const anonymous = 'anonymous';
+
+/** Returns the IDs of the webhooks that are paused only because of a restore. */
+export async function pausedWebhooks(state: StateRows): Promise<readonly string[]> {
+  const ids: string[] = [];
+  for await (const value of valuesOf(state, 'webhook'))
+    for (const { id, paused } of readShape(value, isWebhookList) ?? []) if (paused === undefined) ids.push(id);
+  return ids;
+}
+
+/** Returns whether the audit log proves that authentication was disabled, and no key, person or token contradicts it. */
+export async function wasOpen(state: StateRows): Promise<boolean> {
+  for (const kind of ['apiKey', 'user'] as const) if ((await valuesOf(state, kind).next()).done !== true) return false;
+  let hasAnonymous = false;
+  for await (const value of valuesOf(state, 'event')) {
+    const { credential } = decodeEvent(value);
+    if (credential === anonymous) hasAnonymous = true;
+    else if (credential !== undefined) return false;
+  }
+  return hasAnonymous;
+}
+
+/** A restored cluster inherits its source's record, so the record counts only if this cluster wrote it. */
+export async function madeBackups(state: StateRows, clusterId: ClusterId): Promise<boolean> {
+  for await (const value of valuesOf(state, 'backupState'))
+    if (readShape(value, hasClusterId)?.clusterId === clusterId) return true;
+  return false;
+}
+
+async function* valuesOf(state: StateRows, kind: RecordKind): AsyncGenerator<Uint8Array> {
+  for await (const rows of tableRows(state, kind))
+    yield* rows.flatMap(({ value }) => decodeRecordRow(value)?.value ?? []);
+}

@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
+import { defined } from '@shortlink/common/assert.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
+import { describe, expect, it } from 'vitest';
+import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
+import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';
+import { updateLink } from '../../../core/statemachine/testing/commands.ts';
+import { servicesOver, userPolicy } from '../../../servers/testing/api-fixture.ts';
+import { takeVisit } from '../../../services/links/visit/visit-limits.ts';
+import { newRecordStore } from '../../../services/records/records.ts';
+import { linkSeries } from '../../../services/shared/link-series.ts';
+import { asServiceError } from '../../../services/shared/result-errors.ts';
+import type { ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
+import { linearizable, ReshardingCluster, splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
+import { during } from '../../testing/large-messages.ts';
+import { namesIn } from '../backup/testing/keys.ts';
+import type { RebuildOptions } from './rebuild-cluster.ts';
+import { previewRestore } from './restore-summary.ts';
+import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+
+const dayMs = 86_400_000;
+const url = 'https://example.com/';
+const purgedUrl = 'https://example.com/personal-data';
+const passwordHash = 'hash';
+
+/** A cluster with its services, whose calls run while the cluster does. */
+async function start(options: Partial<ChunkClusterOptions> = {}) {
+  const backups = options.backups?.bucket ?? new MemoryBucket();
+  const cluster = await ReshardingCluster.start({
+    config: { maxHotBytes: 2 ** 30, eventsKeepMs: 90 * dayMs, historyMs: 30 * dayMs },
+    sealAfterBytes: 2 ** 30,
+    work: { window: { lengthMs: dayMs, graceMs: 0, sweepEveryMs: dayMs } },
+    backups: { bucket: backups, policy: { intervalMs: 0, verifyIntervalMs: 0, keepMs: dayMs } },
+    ...options,
+  });
+  const { chunks } = cluster;
+  const services = servicesOver(cluster.dependencies, undefined, 90 * dayMs);
+  const run = async <T>(work: Promise<T>): Promise<T> => chunks.atRest(work);
+  const settle = async (durationMs = 2500): Promise<number> => {
+    const untilMs = chunks.cluster.nowMs + durationMs;
+    chunks.cluster.nowMs = untilMs - 2500;
+    await chunks.until('a checkpoint', () => chunks.cluster.nowMs > untilMs);
+    return chunks.cluster.nowMs;
+  };
+  const records = (kind: 'sharedReport' | 'webhook' | 'seriesHead' | 'clickRow' | 'linkPurge') =>
+    newRecordStore(cluster.dependencies, { kind, encode: utf8, decode: (bytes) => Buffer.from(bytes).toString() });
+  return {
+    ...services,
+    cluster,
+    backups,
+    run,
+    settle,
+    records,
+    create: async (code: string, fields: { readonly url?: string; readonly maxVisits?: number } = {}) =>
+      run(services.links.create({ code, url, ...fields }, timeout)),
+    link: async (code: string) => run(services.links.get(code, linearizable).catch(asServiceError)),
+    visit: async (code: string) =>
+      run(takeVisit(cluster.dependencies, await run(services.links.get(code, linearizable)), timeout)),
+    newKey: async (name: string) =>
+      (await run(services.apiKeys.create({ name, role: 'admin', creatorId: name }, timeout))).key.id,
+    key: async (id: string) => run(services.apiKeys.find(id, linearizable)),
+    signIn: async (id: string) => run(services.sessions.create({ id, token: '', role: 'admin' }, timeout)),
+    sessionCount: async (id: string) => (await run(services.sessions.list(id, timeout))).length,
+    backUp: async (backup: string): Promise<void> => {
+      await during(chunks, cluster.node.backups.submit({ kind: 'create', backup }, timeout));
+      await chunks.until('the backup', () => namesIn(backups, `backups/${backup}`).length > 0);
+    },
+  };
+}
+
+type Started = Awaited<ReturnType<typeof start>>;
+
+function copyOf(bucket: MemoryBucket): MemoryBucket {
+  const copy = new MemoryBucket();
+  for (const name of namesIn(bucket))
+    copy.put(name, defined(bucket.get(name), name), bucket.head(name)?.modifiedMs ?? 0);
+  return copy;
+}
+
+function contextOf({ cluster }: Started, from: MemoryBucket, to: MemoryBucket, seed = 1) {
+  const target = rebuildContext(to, cluster.chunks.cluster.nowMs, seed);
+  return from === to ? target : { ...target, from: rebuildContext(from, 0).from };
+}
+
+let seed = 100;
+
+/** Restores into the object store `to`, and starts the result. */
+async function restore(old: Started, from: MemoryBucket, to: MemoryBucket, options: Partial<RebuildOptions>) {
+  const context = contextOf(old, from, to, ++seed);
+  const { report, platters } = await rebuildInMemory(context, 1, { historyMs: 30 * dayMs, ...options });
+  const restored = await start({ bucket: to, platters, seed });
+  restored.cluster.chunks.cluster.nowMs = old.cluster.chunks.cluster.nowMs;
+  return { ...restored, report };
+}
+
+/** Makes the backup `first`, splits the shard, and then withdraws one of each thing. */
+async function changedCluster(isCold: boolean) {
+  const old = await start();
+  const { cluster, links, users, teams, run, records } = old;
+  const profile = (subject: string) => ({ issuer: userPolicy.issuer, subject, name: subject, groups: ['admins'] });
+  const putDomain = async (...aliases: string[]) =>
+    cluster.admin({ type: 'changeDomains', command: { type: 'putDomain', domain: { name: 'old.example', aliases } } });
+  for (const code of ['phish', 'secret', 'edited', 'deleted', 'trashed']) await old.create(code);
+  await old.create('once', { maxVisits: 1 });
+  const series = linkSeries(await old.create('purged', { url: purgedUrl }));
+  await run(records('clickRow').put(`${series}\u00000000001`, 'clicks', timeout));
+  await run(links.update('secret', { url: `${url}second` }, timeout));
+  await run(links.delete('trashed', timeout));
+  const keys = { kept: await old.newKey('kept'), revoked: await old.newKey('revoked'), gone: await old.newKey('gone') };
+  const [ann, bob] = [
+    await run(users.record(profile('ann'), timeout)),
+    await run(users.record(profile('bob'), timeout)),
+  ];
+  await run(teams.put({ name: 'news', groups: [], members: ['a', 'b'] }, { ...timeout, checkNew: async () => {} }));
+  for (const id of ['stays', 'leaves']) await old.signIn(id);
+  for (const id of ['limited', 'revoked']) await run(records('sharedReport').put(id, '{}', timeout));
+  await run(records('webhook').put('webhooks', '[{"id":"active"},{"id":"off","paused":"manual"}]', timeout));
+  await putDomain();
+  if (isCold) await cluster.upload();
+  await old.backUp('first');
+  const atMs = await old.settle();
+  await cluster.complete(splitAt(1, 'm'));
+
+  for (const code of ['phish', 'trashed']) await run(links.setBlocked(code, true, timeout));
+  await cluster.write({ ...updateLink('secret'), attributes: { passwordHash } });
+  await run(links.delete('secret', timeout));
+  await run(links.update('edited', { url: `${url}wrong`, disabled: true }, timeout));
+  await run(links.delete('deleted', timeout));
+  await old.visit('once');
+  await run(links.purge('purged', timeout));
+  await old.create('menu', { url: `${url}menu`, maxVisits: 2 });
+  await old.visit('menu');
+  await run(old.apiKeys.revoke(keys.revoked, timeout));
+  await run(old.apiKeys.delete(keys.gone, timeout));
+  const intruder = await old.newKey('intruder');
+  await run(users.setDisabled(ann.id, true, timeout));
+  await run(users.deactivations.set('bob', true, timeout));
+  await run(teams.put({ name: 'news', groups: [], members: ['b', 'c'] }, { ...timeout, checkNew: async () => {} }));
+  await run(old.sessions.deleteAll('leaves', timeout));
+  await run(records('sharedReport').delete('revoked', timeout));
+  await run(records('sharedReport').put('limited', '{"domain":"old.example"}', timeout));
+  await run(old.bans.add({ kind: 'host', value: 'late.test' }, timeout));
+  await putDomain('new.example');
+  if (isCold) await cluster.upload();
+  await old.settle();
+  return {
+    ...old,
+    objects: cluster.chunks.bucket,
+    atMs,
+    keys: { ...keys, intruder },
+    people: [ann.id, bob.id],
+    clickSeries: series,
+  };
+}
+
+type Changed = Awaited<ReturnType<typeof changedCluster>>;
+
+function listsOf({ keys }: Changed) {
+  const items = {
+    keys: [`${keys.revoked} (revoked) is revoked`, `${keys.gone} (gone) is revoked`].toSorted(),
+    people: ['ann is disabled', 'bob is deactivated'],
+    teams: ['news lacks a'],
+    reports: ['limited is limited to old.example', 'revoked is revoked'],
+    sessions: [expect.stringMatching(/ of leaves$/)],
+    bans: ['host late.test'],
+    blocks: ['phish', 'trashed'],
+    codes: ['menu'],
+    passwords: ['secret'],
+    visits: ['once'],
+    purges: ['purged'],
+  };
+  return Object.fromEntries(Object.entries(items).map(([kind, list]) => [kind, { count: list.length, items: list }]));
+}
+
+async function expectWithdrawn(restored: Started, { keys, people, clickSeries: series }: Changed): Promise<void> {
+  const { links, run, records, cluster } = restored;
+  expect(await restored.link('phish')).toMatchObject({ disabled: true, block: 1 });
+  expect(await restored.link('secret')).toMatchObject({ url: `${url}second`, passwordHash });
+  expect((await run(links.history('secret', linearizable))).length).toBe(3);
+  for (const code of ['edited', 'deleted']) expect(await restored.link(code)).toMatchObject({ url, disabled: false });
+  expect(await restored.visit('once')).toBe('expired');
+  await expect(run(links.restore('trashed', timeout))).rejects.toThrow('blocked');
+  await expect(run(links.restore('purged', timeout))).rejects.toMatchObject({ kind: 'gone' });
+  expect(await restored.link('purged')).toMatchObject({ kind: 'gone' });
+  const query = { limit: 100, actor: undefined, types: undefined, sinceMs: 0 };
+  const urls = (await run(restored.events.list(query, timeout))).events.map((event) => event.url);
+  expect([urls.includes(url), urls.includes(purgedUrl)]).toEqual([true, false]);
+  expect((await run(records('seriesHead').get(series, linearizable)))?.value.length).toBe(erasedHead.length);
+  expect((await run(records('clickRow').list({ limit: 10 }, linearizable))).records).toEqual([]);
+  expect(await run(records('linkPurge').get('purged', linearizable))).toBeDefined();
+  await expect(restored.create('menu')).rejects.toMatchObject({ kind: 'conflict' });
+  expect(await run(links.restore('menu', timeout))).toMatchObject({ url: `${url}menu` });
+  expect([await restored.visit('menu'), await restored.visit('menu')]).toEqual(['admitted', 'expired']);
+
+  expect((await restored.key(keys.kept))?.revokedAtMs).toBeUndefined();
+  expect((await restored.key(keys.revoked))?.revokedAtMs).toBeDefined();
+  expect([await restored.key(keys.gone), await restored.key(keys.intruder)]).toEqual([undefined, undefined]);
+  expect(await run(Promise.all(people.map(async (id) => restored.users.find(id, linearizable))))).toMatchObject([
+    { disabled: true, isDeactivated: false },
+    { disabled: false, isDeactivated: true },
+  ]);
+  expect((await run(restored.teams.find('news', linearizable)))?.members).toEqual(['b']);
+  expect([await restored.sessionCount('stays'), await restored.sessionCount('leaves')]).toEqual([1, 0]);
+  const reports = (await run(records('sharedReport').list({ limit: 10 }, linearizable))).records;
+  expect(reports).toMatchObject([{ id: 'limited', value: '{"domain":"old.example"}' }]);
+  expect(cluster.map).toMatchObject({ bans: [{ value: 'late.test' }], retiredHosts: [{ host: 'new.example' }] });
+}
+
+describe.each([false, true])('what a newer state has withdrawn, with rows in chunks: %s', (isCold) => {
+  it('stays withdrawn after the restore of a backup, as the dry run says (M-I23)', async () => {
+    const old = await changedCluster(isCold);
+    const options = { backup: 'first', takeOver: true };
+    const defaults = { cluster: undefined, again: false, resumes: false, skipDamaged: false, nodes: [] };
+    const preview = await previewRestore(contextOf(old, old.backups, old.objects), { ...defaults, ...options });
+    const restored = await restore(old, old.backups, old.objects, options);
+    const withdrawn = { comparedUntilMs: expect.any(Number), lists: listsOf(old) };
+    const undone = { hosts: [{ host: 'new.example', domain: 'old.example' }], pausedWebhooks: ['active'] };
+    for (const summary of [preview, restored.report]) {
+      expect(summary.withdrawn).toEqual(withdrawn);
+      expect(summary).toMatchObject({ undone, links: 5 });
+    }
+    // The written rows must also be valid in a chunk, and after a split.
+    await restored.cluster.upload();
+    await restored.cluster.complete(splitAt(1, 'p'));
+    await expectWithdrawn(restored, old);
+  });
+});
+
+it('it also stays withdrawn in a copy of an earlier time, and if only a later backup has it (M-I23)', async () => {
+  const old = await changedCluster(false);
+  await expectWithdrawn(await restore(old, old.objects, new MemoryBucket(), { copy: true, atMs: old.atMs }), old);
+  await old.backUp('second');
+  await expectWithdrawn(await restore(old, old.backups, new MemoryBucket(), { backup: 'first' }), old);
+});
+
+it('an exact restore revives everything, and any other without a newer state ends all sessions', async () => {
+  const old = await changedCluster(false);
+  const blind = await restore(old, old.backups, new MemoryBucket(), { backup: 'first' });
+  expect(blind.report.withdrawn).toEqual({ lists: { sessions: { count: 2, items: expect.any(Array) } } });
+  expect(await blind.sessionCount('stays')).toBe(0);
+  const latest = await restore(old, old.objects, new MemoryBucket(), { copy: true });
+  expect(await latest.sessionCount('stays')).toBe(0);
+
+  const exact = await restore(old, old.backups, old.objects, { backup: 'first', takeOver: true, exact: true });
+  expect(exact.report).toMatchObject({ withdrawn: undefined, links: 6 });
+  expect((await exact.key(old.keys.revoked))?.revokedAtMs).toBeUndefined();
+  expect([await exact.sessionCount('leaves'), await exact.visit('once')]).toEqual([1, 'admitted']);
+  expect(await exact.link('purged')).toMatchObject({ url: purgedUrl });
+  expect(await exact.create('menu')).toMatchObject({ url });
+});
+
+it.each(['/checkpoint-rows/', '/chunks/'])(
+  'a restore stops if the newer %s are lost, and changes nothing',
+  async (part) => {
+    const old = await changedCluster(part === '/chunks/');
+    const { objects, backups, keys } = old;
+    for (const name of namesIn(objects, part)) objects.delete(name);
+    const before = namesIn(objects);
+    const options = { backup: 'first', takeOver: true };
+    await expect(restore(old, backups, objects, options)).rejects.toThrow(/newer state .* is damaged.*--exact/);
+    expect(namesIn(objects)).toEqual(before);
+    expect(
+      (await restore(old, backups, copyOf(objects), { ...options, exact: true })).report.withdrawn,
+    ).toBeUndefined();
+    const partial = await restore(old, backups, objects, { ...options, skipDamaged: true });
+    expect(partial.report.withdrawn?.comparedUntilMs).toBeUndefined();
+    expect(partial.cluster.map).toMatchObject({
+      bans: [{ value: 'late.test' }],
+      retiredHosts: [{ host: 'new.example' }],
+    });
+    expect([await partial.sessionCount('stays'), (await partial.key(keys.kept))?.name]).toEqual([0, 'kept']);
+  },
+);
+
+it('only the last state of a history counts, so a block that was lifted again does not return', async () => {
+  const old = await start();
+  await old.create('a');
+  await old.backUp('first');
+  await old.run(old.links.setBlocked('a', true, timeout));
+  await old.backUp('second');
+  await old.run(old.links.setBlocked('a', false, timeout));
+  await old.settle();
+  const { report } = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  expect(report.withdrawn?.lists).toEqual({});
+});
+
+it('with reusable codes, a block reserves a later one', async () => {
+  const old = await start();
+  await old.backUp('first');
+  await old.create('menu');
+  await old.settle();
+  const options = { backup: 'first', takeOver: true, policy: { reuseDeadCodes: true } };
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, options);
+  await expect(restored.create('menu')).rejects.toMatchObject({ kind: 'conflict' });
+  await restored.run(restored.links.setBlocked('menu', false, timeout));
+  expect(await restored.run(restored.links.restore('menu', timeout))).toMatchObject({ url, disabled: false });
+});
+
+it('a second restore keeps what the first restored cluster withdrew, and the keys that it never had', async () => {
+  const old = await start();
+  const objects = old.cluster.chunks.bucket;
+  const [early] = [await old.newKey('early'), await old.create('a')];
+  await old.run(old.links.setBlocked('a', true, timeout));
+  await old.backUp('first');
+  await old.settle(60_000);
+  const [late] = [await old.newKey('late'), await old.create('b')];
+  await old.run(old.links.setBlocked('a', false, timeout));
+  await old.settle();
+  const mistaken = await restore(old, old.backups, objects, { backup: 'first', takeOver: true });
+  await mistaken.run(mistaken.apiKeys.delete(early, timeout));
+  await mistaken.settle();
+  const restored = await restore(mistaken, objects, objects, { cluster: mistaken.report.from, again: true });
+  expect([await restored.key(early), (await restored.key(late))?.name]).toEqual([undefined, 'late']);
+  for (const code of ['a', 'b']) expect(await restored.link(code)).toMatchObject({ url, disabled: false });
+});

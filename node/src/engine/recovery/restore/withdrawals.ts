@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps withdrawn what a newer state has withdrawn (M-I23). The restore compares the restored rows with those of each newer
+// state, and writes the differences to the new volumes as the newest rows of their shards, before any node starts.
+// Access records are compared once, in memory. Links are compared as a stream, once for the summary and once for writing.
+import { utf8 } from '@shortlink/common/bytes.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
+import { levelOf, shardOf } from '../../../core/cluster/cluster-map.ts';
+import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import { lostHosts, withLostHosts } from './lost-hosts.ts';
+import type { LostHost } from './lost-hosts.ts';
+import { comparing } from './newer-states.ts';
+import type { NewerState } from './newer-states.ts';
+import type { RestorePlan, SourceOptions } from './plan-restore.ts';
+import type { StoredShard } from './read-backup.ts';
+import { timeOf } from './restore-shard.ts';
+import type { ShardTarget } from './restore-shard.ts';
+import type { Change, WithdrawalKind } from './row-changes.ts';
+import { rowsOfState } from './state-rows.ts';
+import { accessChanges } from './withdrawn-access.ts';
+import { linkChanges } from './withdrawn-links.ts';
+
+export interface WithdrawnList {
+  readonly count: number;
+  /** The first `listedMax` of them. */
+  readonly items: readonly string[];
+}
+
+export interface Withdrawn {
+  /** The time of the newest state that was compared completely. Without one, all sessions have ended. */
+  readonly comparedUntilMs: number | undefined;
+  readonly lists: Readonly<Partial<Record<WithdrawalKind, WithdrawnList>>>;
+}
+
+export interface Withdrawals {
+  /** Undefined for an exact restore. */
+  readonly withdrawn: Withdrawn | undefined;
+  /** Undefined if no newer state was read. */
+  readonly hosts: readonly LostHost[] | undefined;
+  readonly removedLinks: number;
+  /** The restored map, with the later bans and the retired hosts. */
+  readonly map: ClusterMap;
+  readonly changesOf: ShardTarget['changesOf'];
+}
+
+const listedMax = 200;
+
+/** `copyTo` is the cluster to which the chunks have been copied, if any. @throws RebuildError */
+export async function findWithdrawals(
+  { context, stored, damaged }: RestorePlan,
+  options: SourceOptions,
+  copyTo: ClusterId | undefined,
+  states: readonly NewerState[],
+): Promise<Withdrawals> {
+  const { map } = stored;
+  if (options.exact === true)
+    return { withdrawn: undefined, hosts: undefined, removedLinks: 0, map, changesOf: () => [] };
+  const restored = rowsOfState(context, stored.shards, { copyTo, damaged });
+  const maps = states.map((state) => state.map);
+  const withRows = states.filter(({ hasLaterRows }) => hasLaterRows);
+  const isComplete = withRows.length > 0 && states.every(({ isDamaged }) => !isDamaged);
+  const nowMs = Math.floor(context.clock.nowMs());
+  const comparison = { restored, newer: withRows.map((state) => state.rowsBeside(restored)), nowMs };
+  const sha256 = (bytes: Uint8Array): Uint8Array => context.from.codec.sha256Of(bytes);
+  const access = await comparing(async () => accessChanges({ ...comparison, endsAllSessions: !isComplete, sha256 }));
+  const accessByShard = Map.groupBy(access, ({ id }) => shardOf(map, utf8(id))?.id);
+  // A link of a higher feature level may have attributes that the restored cluster must not store yet.
+  const hasSameFormats = maps.every((newer) => levelOf(newer) <= Math.max(levelOf(map), minimumLevel));
+  const trashMs = hasSameFormats ? (options.historyMs ?? 0) : 0;
+  const reusesCodes = options.policy?.reuseDeadCodes ?? map.policy.reuseDeadCodes;
+  async function* changesOf(shard: StoredShard): AsyncGenerator<readonly Change[]> {
+    yield accessByShard.get(shard.info.id) ?? [];
+    yield* linkChanges({ ...comparison, shardTimeMs: timeOf(shard), trashMs, reusesCodes }, shard.info);
+  }
+  const bans = laterBans(map, maps);
+  const tally = new Tally();
+  tally.add({ listed: bans.map((ban) => ({ kind: 'bans', item: banText(ban) })) });
+  await comparing(async () => {
+    for (const [i, shard] of stored.shards.entries()) {
+      context.onProgress('shards compared', i, stored.shards.length);
+      for await (const changes of changesOf(shard)) for (const change of changes) tally.add(change);
+    }
+  });
+  const hosts = states.length === 0 ? undefined : lostHosts(map, maps);
+  const comparedUntilMs = isComplete ? Math.max(...withRows.map(({ asOfMs }) => asOfMs)) : undefined;
+  return {
+    withdrawn: { comparedUntilMs, lists: tally.lists },
+    hosts,
+    removedLinks: tally.removedLinks,
+    map: withLostHosts(bans.length === 0 ? map : { ...map, bans: [...(map.bans ?? []), ...bans] }, hosts ?? []),
+    changesOf,
+  };
+}
+
+function banText({ kind, value }: Ban): string {
+  return `${kind} ${value}`;
+}
+
+function laterBans(restored: ClusterMap, newer: readonly ClusterMap[]): readonly Ban[] {
+  const later = new Map(newer.flatMap(({ bans = [] }) => bans).map((ban) => [banText(ban), ban]));
+  for (const ban of restored.bans ?? []) later.delete(banText(ban));
+  return [...later.values()];
+}
+
+class Tally {
+  readonly lists: Partial<Record<WithdrawalKind, { count: number; readonly items: string[] }>> = {};
+  removedLinks = 0;
+
+  add({ listed, removesLink = false }: Omit<Change, 'rows'>): void {
+    if (removesLink) this.removedLinks++;
+    for (const { kind, item } of listed) {
+      const list = (this.lists[kind] ??= { count: 0, items: [] });
+      if (list.count++ < listedMax) list.items.push(item);
+    }
+  }
+}

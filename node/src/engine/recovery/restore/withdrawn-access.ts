@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the access that newer states have withdrawn, by applying `access-rules.ts` to each record of the restored state.
+//
+// A revocation often deletes a record without a trace, so a record that a newer state lacks counts as revoked. The exception
+// is a state of another history that never had the record, which shows in its lack of earlier links or audit events.
+import { compareBytes, fromUtf8, toHex, utf8 } from '@shortlink/common/bytes.ts';
+import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
+import type { Shape } from '@shortlink/common/shape.ts';
+import { bareIssuer } from '@shortlink/common/user-ids.ts';
+import { readShape } from '../../../core/cluster/map-codec.ts';
+import { afterPurge, decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
+import { decodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
+import { decodeLinkRow, linkIn } from '../../../core/statemachine/rows/link-row.ts';
+import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
+import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
+import {
+  isKey,
+  isPerson,
+  isReport,
+  isTeam,
+  laterPerson,
+  remainingKey,
+  remainingPerson,
+  remainingReport,
+  remainingTeam,
+} from './access-rules.ts';
+import type { Key, Person, Report, Team } from './access-rules.ts';
+import { changedRecord } from './row-changes.ts';
+import type { Change, WithdrawalKind } from './row-changes.ts';
+import { alignRows, tableRows } from './state-rows.ts';
+import type { StateRows } from './state-rows.ts';
+
+export interface AccessComparison {
+  readonly restored: StateRows;
+  readonly newer: readonly StateRows[];
+  readonly endsAllSessions: boolean;
+  readonly nowMs: number;
+  readonly sha256: (bytes: Uint8Array) => Uint8Array;
+}
+
+export interface AccessChange extends Change {
+  /** The record's ID, which is also its routing key. */
+  readonly id: string;
+}
+
+/** A row of a record. A tombstone has no `value`. */
+interface Version<T> {
+  readonly stored: Uint8Array;
+  readonly revision: number;
+  readonly value: T | undefined;
+  readonly expiresAtMs: number | undefined;
+}
+
+type Versions<T> = ReadonlyMap<string, Version<T>>;
+
+interface Rule<T> {
+  readonly table: RecordKind;
+  readonly shape: Shape<T>;
+  readonly kind: WithdrawalKind;
+  /** Returns what remains of a record. Undefined stands for an absent one, and `state` has all newer records. */
+  readonly remaining: (restored: T | undefined, newer: T | undefined, state: Versions<T>) => T | undefined;
+  /** Whether this newer version counts even if it has the lower revision, as it can in another history. */
+  readonly isFinal?: (newer: T) => boolean;
+  /** Undefined if the change is not listed. */
+  readonly label: (id: string, before: T | undefined, after: T | undefined) => string | undefined;
+}
+
+/** The audit event of a record's creation may be this much later than the record. */
+const eventDelayMs = 10_000;
+const mergesMax = 20;
+const deactivationIdBytes = 12;
+const hasCreationTime = hasFields<{ createdAtMs: number }>({ createdAtMs: isCount });
+
+const keys: Rule<Key> = {
+  table: 'apiKey',
+  shape: isKey,
+  kind: 'keys',
+  remaining: (restored, newer) => restored && newer && remainingKey(restored, newer),
+  isFinal: ({ revokedAtMs }) => revokedAtMs !== undefined,
+  label(id, before, after) {
+    if (before === undefined || before.revokedAtMs !== undefined) return undefined;
+    if (after === undefined || after.revokedAtMs !== undefined) return `${id} (${before.name}) is revoked`;
+    const expiry = after.expiresAtMs === undefined ? '' : ` until ${new Date(after.expiresAtMs).toISOString()}`;
+    return `${id} (${before.name}) has the role ${after.role}${expiry}`;
+  },
+};
+
+const people: Rule<Person> = {
+  table: 'user',
+  shape: isPerson,
+  kind: 'people',
+  remaining(restored, newer, state) {
+    if (restored === undefined) return newer && laterPerson(newer);
+    if (newer === undefined) return restored.disabled ? restored : { ...restored, disabled: true };
+    let target: Person | undefined = newer;
+    for (let i = 0; i < mergesMax && target?.isTombstone === true && target.mergedInto !== undefined; i++)
+      target = state.get(target.mergedInto)?.value;
+    return remainingPerson(restored, newer, target);
+  },
+  label(_, before, after) {
+    const person = before?.isTombstone === true ? after : (before ?? after);
+    if (person === undefined || after === undefined) return undefined;
+    if (after.isTombstone === true) return `${nameOf(person)} is deleted`;
+    if (after.disabled) return person === before && before.disabled ? undefined : `${nameOf(person)} is disabled`;
+    if (after.invited === undefined) return `${nameOf(person)} has the account and groups of their last sign-in`;
+    if (after.invited.role !== person.invited?.role) return `${nameOf(person)} has the role ${after.invited.role}`;
+    return `${nameOf(person)} is signed out`;
+  },
+};
+
+const teams: Rule<Team> = {
+  table: 'team',
+  shape: isTeam,
+  kind: 'teams',
+  remaining: (restored, newer) => restored && remainingTeam(restored, newer),
+  label(id, before, after) {
+    const entries = (team: Team | undefined): readonly string[] => (team ? [...team.members, ...team.groups] : []);
+    const removed = entries(before).filter((entry) => !entries(after).includes(entry));
+    return `${id} lacks ${removed.join(', ')}`;
+  },
+};
+
+const reports: Rule<Report> = {
+  table: 'sharedReport',
+  shape: isReport,
+  kind: 'reports',
+  remaining: (restored, newer) => restored && newer && remainingReport(restored, newer),
+  label: (id, _, after) => (after === undefined ? `${id} is revoked` : `${id} is limited to ${after.domain}`),
+};
+
+/** @throws ChunkCorruptError, ObjectMissingError, ObjectStoreError */
+export async function accessChanges(comparison: AccessComparison): Promise<readonly AccessChange[]> {
+  const histories = comparison.newer.map((rows) => new NewerHistory(comparison, rows));
+  const apply = async <T>(rule: Rule<T>): Promise<readonly AccessChange[]> =>
+    histories.length === 0 ? [] : changesBy(rule, comparison, histories);
+  return [
+    ...(await apply(keys)),
+    ...(await apply(people)),
+    ...(await apply(await deactivations(comparison))),
+    ...(await apply(teams)),
+    ...(await apply(reports)),
+    ...(await endedSessions(comparison)),
+  ];
+}
+
+async function changesBy<T>(
+  rule: Rule<T>,
+  comparison: AccessComparison,
+  histories: readonly NewerHistory[],
+): Promise<readonly AccessChange[]> {
+  const { table, shape } = rule;
+  const restored = await versionsIn(comparison.restored, table, shape);
+  const results = new Map<string, Pick<Version<T>, 'value' | 'expiresAtMs'>>();
+  for (const history of histories) {
+    const state = await versionsIn(history.rows, table, shape);
+    for (const id of new Set([...restored.keys(), ...state.keys()])) {
+      const own = restored.get(id);
+      const newer = state.get(id);
+      const isFinal = newer?.value !== undefined && rule.isFinal?.(newer.value) === true;
+      if (newer !== undefined && newer.revision <= (own?.revision ?? 0) && !isFinal) continue;
+      const current = (results.get(id) ?? own)?.value;
+      const value = rule.remaining(current, newer?.value, state);
+      if (value === current || (newer === undefined && !(await history.hasHad(id, current)))) continue;
+      results.set(id, { value, expiresAtMs: newer?.expiresAtMs ?? own?.expiresAtMs });
+    }
+  }
+  return Array.from(results, ([id, { value, expiresAtMs }]) => {
+    const own = restored.get(id);
+    const item = (own?.expiresAtMs ?? Infinity) > comparison.nowMs ? rule.label(id, own?.value, value) : undefined;
+    const content = value === undefined ? undefined : { value: utf8(JSON.stringify(value)), expiresAtMs };
+    return {
+      id,
+      listed: item === undefined ? [] : [{ kind: rule.kind, item }],
+      rows: (revision) => [changedRecord({ table, id, before: own?.stored }, content, revision)],
+    };
+  });
+}
+
+/** The ID of a deactivation is a hash of the provider's account, so it is listed under the person with that account. */
+async function deactivations({ restored, newer, sha256 }: AccessComparison): Promise<Rule<{ atMs: number }>> {
+  const names = new Map<string, string>();
+  for (const state of newer.length === 0 ? [] : [restored, ...newer]) {
+    for (const { value: person } of (await versionsIn(state, 'user', isPerson)).values()) {
+      if (person === undefined || person.issuer === '') continue;
+      for (const account of [person.subject, person.objectId]) {
+        const hash = sha256(utf8(JSON.stringify([bareIssuer(person.issuer), account])));
+        names.set(toHex(hash.subarray(0, deactivationIdBytes)), nameOf(person));
+      }
+    }
+  }
+  return {
+    table: 'deactivation',
+    shape: hasFields<{ atMs: number }>({ atMs: isCount }),
+    kind: 'people',
+    remaining: (own, other) => own ?? other,
+    label: (id) => (names.has(id) ? `${names.get(id)} is deactivated` : undefined),
+  };
+}
+
+/** Ending a session costs little, so it needs no proof that a newer state has had it. */
+async function endedSessions(comparison: AccessComparison): Promise<readonly AccessChange[]> {
+  const { restored, newer, endsAllSessions, nowMs } = comparison;
+  const hasParent = hasFields<{ parentId: string }>({ parentId: isText });
+  const changes: AccessChange[] = [];
+  for await (const rows of alignRows([restored, ...newer].map((state) => tableRows(state, 'session')))) {
+    for (const { id, values } of rows) {
+      const [session, ...others] = values.map(decodeRecordRow);
+      if (session === undefined || (!endsAllSessions && !others.includes(undefined))) continue;
+      const item = `${id} of ${readShape(session.value, hasParent)?.parentId}`;
+      const place = { table: 'session', id, before: values[0] } as const;
+      const listed = unexpired(session, nowMs) ? [{ kind: 'sessions', item } as const] : [];
+      changes.push({ id, listed, rows: (revision) => [changedRecord(place, undefined, revision)] });
+    }
+  }
+  return changes;
+}
+
+function nameOf({ name, email }: Person): string {
+  return email ?? name;
+}
+
+async function versionsIn<T>(state: StateRows, table: RecordKind, shape: Shape<T>): Promise<Versions<T>> {
+  const versions = new Map<string, Version<T>>();
+  for await (const rows of tableRows(state, table)) {
+    for (const { key, value: stored } of rows) {
+      const record = decodeRecordRow(stored);
+      const { revision } = decodeKvValue(stored);
+      const value = record && readShape(record.value, shape);
+      versions.set(fromUtf8(key), { stored, revision, value, expiresAtMs: record?.expiresAtMs });
+    }
+  }
+  return versions;
+}
+
+/** Returns the time of an event, unless its expiry or a purge may have removed it from a newer state. */
+function lastingEventMs(row: Uint8Array, nowMs: number): number | undefined {
+  const record = unexpired(decodeRecordRow(row), nowMs);
+  return record && afterPurge(decodeEvent(record.value))?.timeMs;
+}
+
+class NewerHistory {
+  readonly rows: StateRows;
+  readonly #comparison: AccessComparison;
+  #forkedAtMs: number | undefined;
+
+  constructor(comparison: AccessComparison, rows: StateRows) {
+    this.#comparison = comparison;
+    this.rows = rows;
+  }
+
+  /** Returns whether a restored record is older than every write that this history is known to lack. */
+  async hasHad(id: string, record: unknown): Promise<boolean> {
+    if (this.rows.findLast(({ start }) => compareBytes(start, utf8(id)) <= 0)?.hasGaps === true) return false;
+    this.#forkedAtMs ??= await this.#firstMissingWriteMs();
+    if (this.#forkedAtMs === Infinity) return true;
+    return hasCreationTime(record) && record.createdAtMs + eventDelayMs < this.#forkedAtMs;
+  }
+
+  /** The row of a link is never removed, so a history that lacks one has never had it. */
+  async #firstMissingWriteMs(): Promise<number> {
+    const { restored, nowMs } = this.#comparison;
+    let firstMs = Infinity;
+    for (const table of ['link', 'event'] as const) {
+      for await (const rows of alignRows([tableRows(restored, table), tableRows(this.rows, table)])) {
+        for (const { id, values } of rows) {
+          const [own, other] = values;
+          if (own === undefined || other !== undefined) continue;
+          const timeMs = table === 'link' ? linkIn(decodeLinkRow(id, own))?.createdAtMs : lastingEventMs(own, nowMs);
+          firstMs = Math.min(firstMs, timeMs ?? Infinity);
+        }
+      }
+    }
+    return firstMs;
+  }
+}
