@@ -45,7 +45,6 @@ export function NewReport({
   readonly onCreated: (report: CreatedReport) => void;
 }): VNode {
   const { params } = route.value;
-  const nameOf = useOwnerNames();
   const [typedTitle, setTypedTitle] = useState<string>();
   const [pickedBrand, setPickedBrand] = useState<string>();
   const [days, setDays] = useState<number>(0);
@@ -58,14 +57,13 @@ export function NewReport({
   const { creatorId } = choice ?? subject;
   const title = typedTitle ?? suggestedTitle({ ...subject, creatorId });
   const { submit, isBusy, error } = useSubmit(async () => {
-    const expiresAt = days === 0 ? undefined : new Date(Date.now() + days * 86_400_000).toISOString();
     const view = { ...portablePeriod(params, Date.now(), isFixed), ...filtersOf(params, subject).kept };
     const body = {
       ...subject,
       ...(subject.code === undefined && { creatorId }),
       allLinks: isAllLinks(subject) || undefined,
       title: title.trim() || undefined,
-      expiresAt,
+      expiresAt: days === 0 ? undefined : new Date(Date.now() + days * 86_400_000).toISOString(),
       domain,
       allDomains: (canLimit && domain === undefined) || undefined,
       brandDomain,
@@ -74,8 +72,7 @@ export function NewReport({
     const report = await apiOf(creatorId).createSharedReport({ body });
     onCreated({ id: report.id, url: reportUrl(report, location.href) });
   });
-  const ownerOf = (one: Choice): string => (one.creatorId === undefined ? 'All owners' : nameOf(one.creatorId));
-  const owners = choices.map((one) => [one, `${ownerOf(one)} (${plural(one.links, 'link')})`] as const);
+  const owners = useOwnerOptions(choices);
   if (preview.data && choice === undefined)
     return <p class="muted">Select an owner, a domain, a tag, a campaign or a link, and then Share.</p>;
   return (
@@ -89,8 +86,12 @@ export function NewReport({
       {choice && subject.code === undefined && (
         <Select label="Links of" value={choice} options={owners} readOnly={owners.length === 1} onChange={setChoice} />
       )}
-      {canLimit && <LimitSelect value={needsChoice ? null : domain} onChange={setDomain} />}
-      {subject.code === undefined && <BrandSelect brands={brands} value={brandDomain} onChange={setPickedBrand} />}
+      {canLimit && (
+        <div class="new-report">
+          <LimitSelect value={needsChoice ? null : domain} onChange={setDomain} />
+          <BrandSelect brands={brands} value={brandDomain} onChange={setPickedBrand} />
+        </div>
+      )}
       <div class="new-report">
         <Select label="Opens with" value={isFixed} options={periodOptions(params)} onChange={setFixed} />
         <Select label="Expires" value={days} options={lifetimes} onChange={setDays} />
@@ -120,6 +121,12 @@ function useSelection(subject: Subject) {
   const needsChoice = canLimit && pickedLimit === undefined && domain === undefined;
   const setDomain = (name: string | undefined): void => setPickedLimit({ domain: name });
   return { preview, choice, setChoice, canLimit, domain, needsChoice, setDomain };
+}
+
+function useOwnerOptions(choices: readonly Choice[]): readonly (readonly [Choice, string])[] {
+  const nameOf = useOwnerNames();
+  const ownerOf = ({ creatorId }: Choice): string => (creatorId === undefined ? 'All owners' : nameOf(creatorId));
+  return choices.map((one) => [one, `${ownerOf(one)} (${plural(one.links, 'link')})`]);
 }
 
 function periodOptions(params: URLSearchParams): readonly (readonly [isFixed: boolean, label: string])[] {
@@ -160,6 +167,7 @@ function Coverage({
       {isFiltered && `${removable} `}
       {dropped && `A report cannot keep the filter by ${filters[dropped].title.toLowerCase()}. `}
       {subject.code === undefined &&
+        (excluded !== '' || !isFiltered) &&
         `The report leaves out ${excluded === '' ? '' : `the links of other ${excluded}, and `}blocked links.`}
     </Notice>
   );
@@ -169,9 +177,9 @@ function ReaderAccess({ subject }: { readonly subject: Subject }): VNode {
   return (
     <small>
       The report opens in {zoneLabel(zoneOf(route.value.params))} time. Anyone with the URL can change the period and
-      filters, and sees codes, titles, and current and former UTM values
-      {subject.code === undefined && ', also of links that match later'}. They can open those codes like any visitor.
-      Owners, and the codes of links with a visit limit, stay private.
+      filters, and sees short URLs, titles, and current and former UTM values
+      {subject.code === undefined && ', also of links that match later'}. Owners and the URLs of links with a visit
+      limit stay private.
     </small>
   );
 }

@@ -40,7 +40,7 @@ export function LimitSelect({
 }
 
 function limitHint(value: string | undefined | null): string {
-  if (value === null) return 'Choose the domain whose links readers may see.';
+  if (value === null) return 'Readers see only its links.';
   return value === undefined
     ? 'Readers see the matching links of every domain, also those that are added later.'
     : 'Readers never see the links of other domains.';
