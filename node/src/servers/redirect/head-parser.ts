@@ -86,33 +86,42 @@ export function parseHead(bytes: Buffer, start: number, end: number): HeadResult
   const minor = readVersion(bytes, at, limit);
   if (minor === 'ranOut') return ranOut;
   if (typeof minor === 'object') return minor;
-  return readFields(bytes, { at: at + 10, end, headMaxEnd }, (fields, next) => {
-    const isGet = methodEnd - method === 3 && equalsText(bytes, method, 'GET');
-    const isHead = methodEnd - method === 4 && equalsText(bytes, method, 'HEAD');
-    const isPost = methodEnd - method === 4 && equalsText(bytes, method, 'POST') && fields.bodyBytes <= formMaxBytes;
-    if (!isGet && !isHead && !isPost) return { kind: 'refused', status: 405 };
-    if (!isPost && fields.bodyBytes > 0) return { kind: 'refused', status: 413 };
-    if (fields.hosts > 1 || (minor > 0 && fields.hosts === 0)) return badRequest;
-    const code = codeOfTarget(bytes, target, targetEnd);
-    if (code === undefined) return badRequest;
-    const { host, hostEnd } = hostOfTarget(bytes, target, targetEnd) ?? fields;
-    const request = {
-      kind: 'request',
-      code,
-      host,
-      hostEnd,
-      isHead,
-      keepAlive: minor > 0 && !fields.close,
-      isPrefetch: fields.isPrefetch,
-      end: next,
-    } as const;
-    if (!isPost) return request;
-    const formEnd = next + fields.bodyBytes;
-    // Closing the connection after a body rules out request smuggling.
-    return formEnd > end
-      ? incomplete
-      : { ...request, keepAlive: false, form: bytes.toString('latin1', next, formEnd), end: formEnd };
-  });
+  const fields = readFields(bytes, at + 10, end, headMaxEnd);
+  if (fields.kind !== 'fields') return fields;
+  return requestOf(bytes, { method, methodEnd, target, targetEnd, minor }, fields, end);
+}
+
+/** The offsets of the method and the target, and the minor HTTP version. */
+type RequestLine = Readonly<Record<'method' | 'methodEnd' | 'target' | 'targetEnd' | 'minor', number>>;
+
+function requestOf(bytes: Buffer, line: RequestLine, fields: Fields, end: number): HeadResult {
+  const { method, methodEnd, target, targetEnd, minor } = line;
+  const { next } = fields;
+  const isGet = methodEnd - method === 3 && equalsText(bytes, method, 'GET');
+  const isHead = methodEnd - method === 4 && equalsText(bytes, method, 'HEAD');
+  const isPost = methodEnd - method === 4 && equalsText(bytes, method, 'POST') && fields.bodyBytes <= formMaxBytes;
+  if (!isGet && !isHead && !isPost) return { kind: 'refused', status: 405 };
+  if (!isPost && fields.bodyBytes > 0) return { kind: 'refused', status: 413 };
+  if (fields.hosts > 1 || (minor > 0 && fields.hosts === 0)) return badRequest;
+  const code = codeOfTarget(bytes, target, targetEnd);
+  if (code === undefined) return badRequest;
+  const { host, hostEnd } = hostOfTarget(bytes, target, targetEnd) ?? fields;
+  const request = {
+    kind: 'request',
+    code,
+    host,
+    hostEnd,
+    isHead,
+    keepAlive: minor > 0 && !fields.close,
+    isPrefetch: fields.isPrefetch,
+    end: next,
+  } as const;
+  if (!isPost) return request;
+  const formEnd = next + fields.bodyBytes;
+  // Closing the connection after a body rules out request smuggling.
+  return formEnd > end
+    ? incomplete
+    : { ...request, keepAlive: false, form: bytes.toString('latin1', next, formEnd), end: formEnd };
 }
 
 /** Returns the index of the first byte that cannot belong to the request target, or `limit`. */
@@ -141,6 +150,9 @@ function readVersion(bytes: Buffer, start: number, limit: number): number | 'ran
 }
 
 interface Fields {
+  readonly kind: 'fields';
+  /** The index after the head. */
+  next: number;
   hosts: number;
   host: number;
   hostEnd: number;
@@ -150,17 +162,19 @@ interface Fields {
   bodyBytes: number;
 }
 
-interface FieldsInput {
-  readonly at: number;
-  readonly end: number;
-  /** The index by which the head must end. */
-  readonly headMaxEnd: number;
-}
-
-function readFields(bytes: Buffer, input: FieldsInput, done: (fields: Fields, next: number) => HeadResult): HeadResult {
-  const { end, headMaxEnd } = input;
-  const fields: Fields = { hosts: 0, host: 0, hostEnd: 0, close: false, isPrefetch: false, bodyBytes: 0 };
-  let at = input.at;
+/** `headMaxEnd` is the index by which the head must end. */
+function readFields(bytes: Buffer, start: number, end: number, headMaxEnd: number): Fields | HeadResult {
+  const fields: Fields = {
+    kind: 'fields',
+    next: 0,
+    hosts: 0,
+    host: 0,
+    hostEnd: 0,
+    close: false,
+    isPrefetch: false,
+    bodyBytes: 0,
+  };
+  let at = start;
   for (;;) {
     const maxEnd = Math.min(headMaxEnd, at + lineMaxBytes);
     const limit = Math.min(end, maxEnd);
@@ -168,7 +182,8 @@ function readFields(bytes: Buffer, input: FieldsInput, done: (fields: Fields, ne
     if (at >= limit) return ranOut;
     if (bytes[at] === cr) {
       if (at + 1 >= limit) return ranOut;
-      return bytes[at + 1] === lf ? done(fields, at + 2) : badRequest;
+      fields.next = at + 2;
+      return bytes[at + 1] === lf ? fields : badRequest;
     }
     const name = at;
     while (at < limit && isTokenByte[bytes[at] ?? 0] === 1) at++;
