@@ -34,8 +34,8 @@ export const tlsOptions = {
     maxItems: 64,
     unit: 'name',
     help:
-      'If set, a peer’s certificate must have one of these DNS names. A leading * matches one label. Set this if the ' +
-      'CA also signs other certificates.',
+      'If set, a peer’s certificate must have one of these DNS names, or be valid for the address of a member. A ' +
+      'leading * matches one label. Set this if the CA also signs other certificates.',
   },
   'tls.api.certFile': {
     field: undefined,

@@ -37,7 +37,7 @@ describe('with tls.peer.allowedNames', () => {
   beforeEach(() => void (fixture = new GrpcFixture()));
   afterEach(async () => fixture.dispose());
 
-  async function connectAs(name: string) {
+  async function connectAs(name: string, joinAddresses: readonly string[] = []) {
     const member = { clusterId: 'c', handler: new RecordingHandler() };
     const a = await fixture.addNode({ ...member, nodeId: 'node-a', tls: tlsFor(name) });
     const b = await fixture.addNode({
@@ -45,6 +45,7 @@ describe('with tls.peer.allowedNames', () => {
       nodeId: 'node-b',
       tls: tlsFor('*.links-nodes.web.svc'),
       allowedNames,
+      joinAddresses,
     });
     a.peers.setPeers(new Map([['node-b', b.address]]));
     return { a, b };
@@ -58,6 +59,23 @@ describe('with tls.peer.allowedNames', () => {
       expect(fromUtf8(await a.peers.call(b.address, utf8('who'), 10_000))).toBe('response to who');
     },
   );
+
+  it('accepts the certificate of another region only while it is valid for a member', async () => {
+    const { a, b } = await connectAs('*.us.localhost');
+    const call = async () => a.peers.call(b.address, utf8('who'), 10_000);
+    await expect(call()).rejects.toThrow('spec.region.peerNames');
+    // A node dials only the members with a higher ID.
+    b.peers.setPeers(new Map([['node-0', 'links-us-0.us.localhost:8083']]));
+    expect(fromUtf8(await call())).toBe('response to who');
+    b.peers.setPeers(new Map([['node-0', 'links-0.eu.localhost:8083']]));
+    await expect(call()).rejects.toThrow('spec.region.peerNames');
+  });
+
+  it('accepts the certificate of the region that it joins', async () => {
+    const { b } = await connectAs('*.eu.localhost', ['links-0.eu.localhost:8083']);
+    await fixture.until(() => b.peers.isConnected('node-a'));
+    expect(b.peers.isConnected('node-a')).toBe(true);
+  });
 
   it.each(['shop.other.svc', '*.web.svc', 'a.b.links-nodes.web.svc', 'links-nodes.web.svc', '*.example.com'])(
     'rejects a certificate of the same CA for %s',
