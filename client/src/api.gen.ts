@@ -1199,7 +1199,7 @@ export interface ApiKey {
   readonly revokedAt?: string;
   /** Updated about once an hour. */
   readonly lastUsedAt?: string;
-  /** True if a ShortLinkAPIKey declares the key. Its operator reverts changes, and replaces a revoked key. */
+  /** True if a ShortLinkAPIKey declares the key. Change its settings there. The operator replaces a revoked key. */
   readonly managed?: boolean;
 }
 
@@ -1939,7 +1939,7 @@ export interface CreatedApiKey {
   readonly revokedAt?: string;
   /** Updated about once an hour. */
   readonly lastUsedAt?: string;
-  /** True if a ShortLinkAPIKey declares the key. Its operator reverts changes, and replaces a revoked key. */
+  /** True if a ShortLinkAPIKey declares the key. Change its settings there. The operator replaces a revoked key. */
   readonly managed?: boolean;
   /** Why an owner may not be the intended one. */
   readonly warnings?: ReadonlyArray<string>;
@@ -2090,7 +2090,7 @@ export interface Domain {
   readonly caseInsensitive?: boolean;
   /** Whether `/CODE+` shows the destination of an unrestricted link. */
   readonly previewPage?: boolean;
-  /** True if a ShortLinkCluster declares the domain. Its operator reverts other changes. */
+  /** True if a ShortLinkCluster declares the domain. Change its settings there. */
   readonly managed?: boolean;
   /** Side effects of the write that returned the domain. Ignored in requests. */
   readonly warnings?: ReadonlyArray<string>;

@@ -69,7 +69,7 @@ test('marks a domain that is declared in Kubernetes', async () => {
   await expectText(page, 'git.example');
   expect(await page.getByText('Managed', { exact: true }).count()).toBe(1);
   await press(page, 'Edit git.example');
-  await expectText(page, 'changes will be reverted');
+  await expectText(page, 'is managed by Kubernetes');
   await expectAccessible(page);
   await page.screenshot({ path: '.reports/console/domain-managed.png' });
 });

@@ -200,7 +200,7 @@ test('marks a link that is managed by a Kubernetes resource', async () => {
   await expectText(list, 'from-git-not');
   expect(await list.getByText('Managed', { exact: true }).count()).toBe(1);
   const page = await site.open('/links/from-git?tab=settings');
-  await expectText(page, 'ShortLink docs in the namespace web. Edits will be reverted');
+  await expectText(page, 'ShortLink docs in the namespace web. Change its destination');
   await expectAccessible(page);
 });
 

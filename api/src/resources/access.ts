@@ -79,7 +79,7 @@ export const apiKey = z
       .boolean()
       .optional()
       .describe(
-        'True if a ShortLinkAPIKey declares the key. Its operator reverts changes, and replaces a revoked key.',
+        'True if a ShortLinkAPIKey declares the key. Change its settings there. The operator replaces a revoked key.',
       ),
   })
   .meta({ id: 'ApiKey' });

@@ -52,7 +52,7 @@ const name = z.string().describe('A host name, or default for the domain of all 
 const managed = z
   .boolean()
   .optional()
-  .describe('True if a ShortLinkCluster declares the domain. Its operator reverts other changes.');
+  .describe('True if a ShortLinkCluster declares the domain. Change its settings there.');
 const domain = z
   .object({ name, aliases, ...hosts, ...destinations, ...restrictions, ...switches, managed, warnings })
   .meta({ id: 'Domain', description: 'Only administrators and auditors see `creators` and `reservedCodes`.' });

@@ -41,7 +41,7 @@ export function SiteDialog({ domain, stored, part, onClose }: SiteDialogProps): 
     >
       {domain.managed === true && (
         <Notice tone="warn">
-          This domain is managed by Kubernetes. Changes will be reverted if its entry in <code>spec.domains</code> has a{' '}
+          This domain is managed by Kubernetes. Changes are rejected if its entry in <code>spec.domains</code> has a{' '}
           <code>site</code>.
         </Notice>
       )}

@@ -33,8 +33,7 @@ function itemsOf(text: string, separator: RegExp): readonly string[] {
 export function ManagedDomainNotice(): VNode {
   return (
     <Notice tone="warn">
-      This domain is managed by Kubernetes, so changes will be reverted. Change <code>spec.domains</code> in the
-      ShortLinkCluster instead.
+      This domain is managed by Kubernetes. Change <code>spec.domains</code> in the ShortLinkCluster instead.
     </Notice>
   );
 }

@@ -15,7 +15,7 @@ export function ManagedBadge({ creatorId = '' }: ManagedProps): VNode | null {
 
 export function KubernetesBadge(): VNode {
   return (
-    <span class="badge outlined" title="Managed by Kubernetes. Edits will be reverted.">
+    <span class="badge outlined" title="Managed by Kubernetes. Change its resource instead.">
       Managed
     </span>
   );
@@ -27,7 +27,7 @@ export function ManagedNotice({ creatorId = '' }: ManagedProps): VNode | null {
   return (
     <Notice tone="warn">
       This link is managed by the Kubernetes ShortLink <code>{name}</code> in the namespace <code>{namespace}</code>.
-      Edits will be reverted, except to its password, dates and visit restrictions. Change the resource instead.
+      Change its destination, description and rules in that resource.
     </Notice>
   );
 }

@@ -67,6 +67,16 @@ export const nodeOptions = {
       'File that fences the node while it contains true, for example during a volume inspection: a running node ' +
       'shuts down and a starting node waits. Reloaded when it changes.',
   },
+  'node.declaredFile': {
+    since: '0.11',
+    field: undefined,
+    kind: 'string',
+    path: true,
+    default: '',
+    help:
+      'Set by the Kubernetes operator, which lists in this file what the ShortLinkCluster declares. The node then ' +
+      'rejects edits that the operator would revert.',
+  },
   'node.dualStack': {
     field: undefined,
     kind: 'bool',

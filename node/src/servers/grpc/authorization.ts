@@ -4,6 +4,7 @@ import { ServerInterceptingCall } from '@grpc/grpc-js';
 import type { Metadata, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js';
 import type { Scope } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { operatorHeader } from '@shortlink/common/managed.ts';
 import { teamHeader } from '@shortlink/common/team-names.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { anonymousCaller, errorOfRejection, keepLoaded, recheckMs } from '../auth/authenticator.ts';
@@ -69,7 +70,9 @@ export function authorization(
             guard.credentials = credentialsOfCall(metadata, call);
             const admit = (): void => {
               if (isStopped || isRejected(guard.check() ?? chargers.get(metadata)?.())) return;
-              actors.set(metadata, guard.actor ?? anonymousCaller);
+              const actor = guard.actor ?? anonymousCaller;
+              const isOperator = actor.isAdmin === true && metadata.get(operatorHeader).length > 0;
+              actors.set(metadata, isOperator ? { ...actor, isOperator } : actor);
               // A permission can be revoked while a stream is open.
               if (responseStream) timer = setInterval(() => isRejected(guard.check()), recheckMs).unref();
               proceed(metadata);

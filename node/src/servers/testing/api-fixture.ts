@@ -120,11 +120,15 @@ export function testKeys(): TokenKeys {
 }
 
 /** Creates all services on a fake cluster with two shards. */
-export function fakeServices(hasObjectStore = true, eventsKeepMs = 0) {
+export function fakeServices(hasObjectStore = true, eventsKeepMs = 0, declared?: ServiceDependencies['declared']) {
   const shards = new FakeShards(['i']);
   shards.eventsKeepMs = eventsKeepMs;
   const jobs = new FakeMaintenance(shards);
-  const services = servicesOver(fakeDependencies(shards), hasObjectStore ? jobs : undefined, eventsKeepMs);
+  const services = servicesOver(
+    { ...fakeDependencies(shards), declared },
+    hasObjectStore ? jobs : undefined,
+    eventsKeepMs,
+  );
   return { ...services, shards, jobs };
 }
 

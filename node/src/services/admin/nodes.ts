@@ -10,6 +10,7 @@ import type { OperatorCommand, RegionChange } from '../../core/cluster/meta-comm
 import type { AdminRequest, ClockPreview, NodeStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { CallOptions } from '../../ports/shards.ts';
+import { checkUndeclared, checkUndeclaredNode } from '../shared/declared.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { sendAdminRequest } from './admin-request.ts';
 import { availabilityOf, fullShardFinder } from './availability.ts';
@@ -58,7 +59,9 @@ export interface AdminService {
   transferLeadership(shard: ShardId, toNodeId: NodeId, options: CallOptions): Promise<void>;
 }
 
-export function newAdminService(dependencies: Pick<ServiceDependencies, 'shards' | 'clock'>): AdminService {
+type Dependencies = Pick<ServiceDependencies, 'shards' | 'clock' | 'declared' | 'region'>;
+
+export function newAdminService(dependencies: Dependencies): AdminService {
   const { shards } = dependencies;
   const send = async (request: AdminRequest, options: WriteOptions) => sendAdminRequest(shards, request, options);
   const order = async (request: AdminRequest, options: WriteOptions): Promise<void> => {
@@ -108,7 +111,10 @@ export function newAdminService(dependencies: Pick<ServiceDependencies, 'shards'
         options,
       );
     },
-    setRegions: ({ homes, readers }, options) => order({ type: 'setRegions', homes, readers }, options),
+    setRegions: async ({ homes, readers }, options) => {
+      checkUndeclared(dependencies, 'regions', options.actor);
+      await order({ type: 'setRegions', homes, readers }, options);
+    },
     setShardHome: (shard, region, options) => order({ type: 'setShardHome', shard, region }, options),
     previewClock: async (options, force) => {
       const response = await send({ type: 'previewClock', force }, options);
@@ -118,11 +124,22 @@ export function newAdminService(dependencies: Pick<ServiceDependencies, 'shards'
     confirmClock: (options) => order({ type: 'confirmClock' }, options),
     correctClock: (options, force) => order({ type: 'correctClock', force }, options),
     denyTokens: (ids, nowMs, options) => order({ type: 'denyTokens', ids, nowMs }, options),
-    removeNode: (nodeId, options) => order({ type: 'removeNode', nodeId: checkNodeId(nodeId) }, options),
-    cancelRemoveNode: (nodeId, options) => order({ type: 'cancelRemoveNode', nodeId: checkNodeId(nodeId) }, options),
+    removeNode: changeMembership(dependencies, 'removeNode'),
+    cancelRemoveNode: changeMembership(dependencies, 'cancelRemoveNode'),
     transferLeadership: (shard, toNodeId, options) => {
       return order({ type: 'transferLeadership', shard, toNodeId: checkNodeId(toNodeId) }, options);
     },
+  };
+}
+
+function changeMembership(
+  dependencies: Dependencies,
+  type: 'removeNode' | 'cancelRemoveNode',
+): AdminService['removeNode'] {
+  return async (nodeId, options) => {
+    await checkUndeclaredNode(dependencies, checkNodeId(nodeId), options);
+    const response = await sendAdminRequest(dependencies.shards, { type, nodeId }, options);
+    assert(response.type === 'accepted', 'an admin command is accepted or rejected');
   };
 }
 

@@ -10,6 +10,8 @@ import type { ByteString, CacheArgs, CacheReply } from '../../ports/cache-peers.
 import type { Clock, Timers } from '../../ports/clock.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { changeMap, readMap } from '../shared/call-admin.ts';
+import { checkUndeclared } from '../shared/declared.ts';
+import type { Declarations } from '../shared/declared.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { takeoverMs } from './cache-host.ts';
 import { cacheNotFound } from './cache-node.ts';
@@ -48,7 +50,7 @@ export interface CachePage {
   readonly next: ByteString | undefined;
 }
 
-interface Dependencies {
+interface Dependencies extends Declarations {
   readonly shards: Pick<Shards, 'map' | 'admin'>;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -71,6 +73,7 @@ export class CacheService {
     checkName(cache.name);
     checkRange('sizeBytes', cache.sizeBytes, cacheLimits.minBytes, cacheLimits.maxBytes);
     checkRange('database', cache.database, 0, cacheLimits.maxDatabase);
+    checkUndeclared(this.#dependencies, 'caches', options.actor);
     await this.#change({ type: 'putCache', cache }, options);
     const map = await readMap(this.#dependencies.shards, options);
     const stored = cacheNamed(map, cache.name);
@@ -85,6 +88,7 @@ export class CacheService {
    */
   async drop(name: string, options: WriteOptions): Promise<void> {
     checkName(name);
+    checkUndeclared(this.#dependencies, 'caches', options.actor);
     await this.#change({ type: 'deleteCache', name }, options);
     await new Promise<void>((resolve) => void this.#dependencies.timers.after(takeoverMs, resolve));
   }

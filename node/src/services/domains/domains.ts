@@ -8,9 +8,11 @@ import type { DomainCommand } from '../../core/cluster/meta-commands.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { hostMatcher } from '../bans/domain-destinations.ts';
 import type { DestinationPolicy } from '../links/fields/allowed-urls.ts';
+import { normalizeHost } from '../links/fields/link-codes.ts';
 import { checkHost } from '../links/fields/link-domains.ts';
 import { loopWarnings } from '../links/fields/own-path.ts';
 import { changeMap, readMap } from '../shared/call-admin.ts';
+import { isBesideOperator, revertedEdit } from '../shared/declared.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { checkDomain, checkNotOwnHosts, checkPrimaryHost, placeholderWarnings } from './check-domain.ts';
@@ -81,6 +83,7 @@ export class DomainService {
     const domain = this.#check(given);
     const before = await this.list(options);
     const managed = findDomain(before.domains, domain.name)?.managed;
+    this.#checkUnmanaged({ name: domain.name, managed }, options);
     await this.#change({ type: 'putDomain', domain: { ...domain, managed } }, options);
     const map = await this.list(options);
     const after = findDomain(map.domains, domain.name) ?? domain;
@@ -104,7 +107,8 @@ export class DomainService {
 
   /** Changes the host that short URLs show. The previous one keeps serving the domain. */
   async rename(given: string, host: string, options: WriteOptions): Promise<SavedDomain> {
-    const { name, rootUrl, notFoundUrl } = await this.find(given, options);
+    const { name, rootUrl, notFoundUrl, managed } = await this.find(given, options);
+    this.#checkUnmanaged({ name, managed }, options);
     const wanted = checkPrimaryHost(host, name);
     checkNotOwnHosts(name, [wanted], this.#destinations);
     const primaryHost = this.#storedHost(name, wanted);
@@ -129,7 +133,11 @@ export class DomainService {
     options: WriteOptions,
   ): Promise<DomainSite> {
     const changes = checkSite(site);
-    const { name } = await this.find(given, options);
+    const { name, managed } = await this.find(given, options);
+    // The operator keeps a site that the entry of the domain omits.
+    const hasSite = (word: string): boolean =>
+      word.startsWith('site:') && normalizeHost(word.slice('site:'.length)) === name;
+    if (this.#dependencies.declared?.().some(hasSite) === true) this.#checkUnmanaged({ name, managed }, options);
     beforeWrite(name, changes);
     await this.#change({ type: 'updateDomainSite', name, changes }, options);
     return (await this.find(name, options)).site ?? {};
@@ -142,6 +150,7 @@ export class DomainService {
     const name = domains.find(({ primaryHost }) => primaryHost === host)?.name ?? host;
     if (name === defaultDomain)
       throw new ServiceError('invalid', 'the default domain cannot be removed', { field: 'domain' });
+    this.#checkUnmanaged({ name, managed: findDomain(domains, name)?.managed }, options);
     // The hosts are retired before the links are counted, so that a failure or a concurrent create leaves them retired.
     await this.#change({ type: 'deleteDomain', name }, options);
     const { links, isUnused } = await usageOf(this.#dependencies, name, options);
@@ -206,6 +215,11 @@ export class DomainService {
   /** Like `find`, but also accepts a retired host of a removed domain, because its links are kept. */
   async nameOf(given: string, options: CallOptions): Promise<string> {
     return ownerOf(checkHost(given, 'domain'), await this.list(options)) ?? (await this.find(given, options)).name;
+  }
+
+  #checkUnmanaged({ name, managed }: Pick<Domain, 'name' | 'managed'>, { actor }: WriteOptions): void {
+    if (managed === true && isBesideOperator(this.#dependencies, actor))
+      throw revertedEdit(`the domain ${name}`, 'change or remove its entry in spec.domains of the ShortLinkCluster');
   }
 
   #check(given: Domain): Domain {

@@ -9,6 +9,7 @@ import { callWithin, shortened } from '../../ports/deadline.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
+import { isBesideOperator, revertedEdit } from '../shared/declared.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
 import { ifAvailable } from '../shared/if-available.ts';
@@ -241,6 +242,18 @@ export class ApiKeys {
         throw new ServiceError('preconditionFailed', `API key ${id} is revoked; create a new key`);
       if (isApplication === true && key.userId !== undefined)
         throw new ServiceError('preconditionFailed', `API key ${id} is a personal key; create a service key instead`);
+      // An earlier expiry withdraws the key, and the operator then issues another.
+      const isExtended = atMs !== undefined && (atMs ?? Infinity) > (key.expiresAtMs ?? Infinity);
+      const isLimited = rate !== undefined && (rate ?? undefined) !== key.requestsPerMinute;
+      if (
+        key.managedRegion !== undefined &&
+        (isExtended || isLimited) &&
+        isBesideOperator(this.#dependencies, options.actor)
+      )
+        throw revertedEdit(
+          `the API key ${key.name}`,
+          'change spec.requestsPerMinute or spec.rotation in its ShortLinkAPIKey',
+        );
       return {
         ...key,
         role: changes.role ?? key.role,

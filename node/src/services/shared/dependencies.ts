@@ -20,6 +20,8 @@ export interface ServiceDependencies {
   readonly region?: string | undefined;
   /** The maximum size of one stream. Undefined means no limit. */
   readonly streamMaxBytes?: number | undefined;
+  /** Set if the Kubernetes operator runs this node. Returns the words in `node.declaredFile`. */
+  readonly declared?: (() => readonly string[]) | undefined;
 }
 
 /** Decides which people a client can name as an owner. */
@@ -53,6 +55,8 @@ export interface Caller {
   /** The creator ID of the person behind the credential, even if it is bound to a team. */
   readonly personCreatorId?: string | undefined;
   readonly isAdmin?: boolean | undefined;
+  /** Set for the calls of the Kubernetes operator. */
+  readonly isOperator?: boolean | undefined;
   /** Set if the client may read all links. The grants of other clients name exact creator IDs. */
   readonly viewer?: Viewer | undefined;
   /** Set if the request waits for more replicas than a quorum. Each write adds its shard to this set. */

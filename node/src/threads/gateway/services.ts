@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates the services behind the APIs, and connects them to the other threads.
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import type { MessagePort } from 'node:worker_threads';
 import { hmacSha256 } from '../../adapters/hmac.ts';
 import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.ts';
@@ -97,7 +98,7 @@ import type { WebhookServices } from './webhook-services.ts';
 
 type JobListener = Pick<JobTools, 'onError' | 'onRound'>;
 
-export interface Services extends WebhookServices {
+export interface Services extends WebhookServices, Pick<ServiceDependencies, 'declared'> {
   readonly engine: RemoteEngine;
   readonly shards: Shards;
   readonly links: LinksService;
@@ -175,6 +176,11 @@ function titlesOf({ fetchTitles, titleNetworks }: Config['links'], { destination
   return new Titles({ sender, clock: systemClock, destinations, userAgent: `shortlink-title-bot/${version}` });
 }
 
+/** The file is read on every call, because only rare administrative requests need it. */
+function declaredIn(file: string): ServiceDependencies['declared'] {
+  return file === '' ? undefined : () => readFileSync(file, 'utf8').split(/\s+/);
+}
+
 function systemDependencies(config: Config, shards: Services['shards']) {
   return {
     shards,
@@ -183,6 +189,7 @@ function systemDependencies(config: Config, shards: Services['shards']) {
     sha256,
     scrypt: newQueuedScrypt(),
     streamMaxBytes: config.streams.maxBytes,
+    declared: declaredIn(config.node.declaredFile),
     region: config.node.region === '' ? undefined : config.node.region,
   };
 }
@@ -216,6 +223,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   return {
     engine,
     shards,
+    declared: dependencies.declared,
     links,
     ...clicks,
     search,

@@ -39,15 +39,12 @@ test.each([
   expect((await run(line)).exitCode).toBe(exitCodes[exit].code);
 });
 
-test.each(['limit --requests-per-minute 5', 'expire', 'revoke'])(
-  'api-key %s warns only of a managed key',
-  async (line) => {
-    const request = { name: 'k8s:web/shop', creatorId: 'k8s:web/shop', role: 'member' } as const;
-    const errorsOf = async (managedRegion?: string): Promise<string> => {
-      const { key } = await api.apiKeys.create({ ...request, managedRegion }, { deadlineMs: Infinity });
-      return (await run(`api-key ${line} ${key.id}`)).err;
-    };
-    expect(await errorsOf('')).toContain('k8s:web/shop is managed by Kubernetes');
-    expect(await errorsOf()).toBe('');
-  },
-);
+test.each(['expire', 'revoke'])('api-key %s warns only of a managed key', async (line) => {
+  const request = { name: 'k8s:web/shop', creatorId: 'k8s:web/shop', role: 'member' } as const;
+  const errorsOf = async (managedRegion?: string): Promise<string> => {
+    const { key } = await api.apiKeys.create({ ...request, managedRegion }, { deadlineMs: Infinity });
+    return (await run(`api-key ${line} ${key.id}`)).err;
+  };
+  expect(await errorsOf('')).toContain('k8s:web/shop is managed by Kubernetes');
+  expect(await errorsOf()).toBe('');
+});

@@ -155,7 +155,6 @@ export const apiKeyLimit = command({
   run: async ({ flags, args, io }) => {
     const body = { requestsPerMinute: flags['requests-per-minute'] || null };
     const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body });
-    warnIfManaged(io, key, 'undo this change; edit the ShortLinkAPIKey instead');
     printResult(io, flags.output, key, () => keyText(key));
   },
 });

@@ -6,7 +6,6 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { decodeTextStrictly } from '@shortlink/common/decode-text.ts';
-import { findDomain } from '@shortlink/common/domains.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { readSmallFile } from '@shortlink/common/read-small-file.ts';
 import { logoFormats, logoUrlOf } from '../../../services/domains/site/logo.ts';
@@ -49,13 +48,8 @@ export const domainCustomize = command({
     };
     const client = queryClientOf(apiOf(flags), io);
     const isChange = Object.values(body).some((value) => value !== undefined);
-    const isManaged = isChange && findDomain((await client.listDomains()).domains, domain)?.managed === true;
     const site = await (isChange ? client.updateDomainSite({ domain, body }) : client.getDomainSite({ domain }));
     printResult(io, flags.output, site, () => siteTable(site));
-    if (isManaged)
-      io.err(
-        `shortlink: warning: ${domain} is managed by Kubernetes, so this change will be reverted if its entry in spec.domains has a site`,
-      );
   },
 });
 

@@ -112,7 +112,6 @@ export const domainUpdate = command({
     if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
     printResult(io, flags.output, domain, () => domainTable([domain]));
     printWarnings(io, domain);
-    if (before.managed === true) io.err(managedWarning(domain.name));
   },
 });
 
@@ -130,15 +129,12 @@ export const domainRename = command({
   run: async ({ flags, args, io }) => {
     const client = clientOf(apiOf(flags));
     const request = { domain: nameOf({ host: args.domain }), body: { primaryHost: nameOf(args) } };
-    const { domains } = await client.listDomains();
     const domain = await client.renameDomain(request);
     printResult(io, flags.output, domain, () => domainTable([domain]));
     const shown = domain.primaryHost ?? (domain.name === defaultDomain ? 'links.publicUrl' : domain.name);
     io.err(`short URLs now use ${shown}; existing ones keep working for as long as their hosts point to the cluster`);
     printWarnings(io, domain);
     await mentionWwwHost(client, io, domain);
-    if (domains.some(({ name, managed }) => name === domain.name && managed === true))
-      io.err(managedWarning(domain.name));
   },
 });
 
@@ -164,7 +160,7 @@ export const domainRemove = command({
   flags: clientFlags,
   run: async ({ flags, args, io }) => {
     const client = clientOf(apiOf(flags));
-    const { name, managed } = await existingDomain(client, nameOf(args));
+    const { name } = await existingDomain(client, nameOf(args));
     const links = await countLinks(client, name);
     await client.deleteDomain({ domain: name });
     printResult(io, flags.output, { name, links }, () => `removed domain ${name}`);
@@ -177,7 +173,6 @@ export const domainRemove = command({
       );
     }
     for (const { host } of retired) io.err(retiredNotice(host, name));
-    if (managed === true) io.err(managedWarning(name));
   },
 });
 
@@ -226,10 +221,6 @@ function retiredNotice(host: string, domain: string): string {
 /** Omits the prefixes. */
 function exactCreatorsOf({ creators = [] }: Domain): readonly string[] {
   return creators.filter((creator) => !creator.endsWith('*'));
-}
-
-function managedWarning(name: string): string {
-  return `shortlink: warning: ${name} is managed by Kubernetes, so this change will be reverted; change spec.domains in the ShortLinkCluster instead`;
 }
 
 export function nameOf({ host }: { readonly host: string }): string {

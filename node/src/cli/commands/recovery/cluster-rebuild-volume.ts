@@ -69,6 +69,12 @@ export const clusterRebuildVolumeCommand: Command = {
   invoke: async (argv, io) => rebuildVolume(argv, io, volumeOnDisk),
 };
 
+/** The operator passes a variable, because the image of an older release would reject the flag. */
+function discardedClusters(given: readonly string[], io: Io): readonly string[] | undefined {
+  if (given.length > 0) return given;
+  return isPod(io) ? (io.env['RESTORE_DISCARD']?.split(',') ?? []) : undefined;
+}
+
 function isPod({ env }: Io): boolean {
   return env['KUBERNETES_SERVICE_HOST'] !== undefined;
 }
@@ -103,7 +109,7 @@ export async function rebuildVolume(
   }
   const request = {
     ...choice,
-    discard: isPod(io) || flags.discard.length > 0 ? flags.discard : undefined,
+    discard: discardedClusters(flags.discard, io),
     replaces,
     replacedNode: replaces ? volume.nodeId() : undefined,
     choosesStore: flags.from === '' && flags.at === undefined && !flags.adopt,

@@ -22,10 +22,11 @@ export interface GrpcFixture extends Omit<ReturnType<typeof fakeServices>, 'cloc
 
 export interface FixtureOptions extends Partial<GrpcServerOptions> {
   readonly channel?: ChannelCredentials;
+  readonly declared?: Parameters<typeof fakeServices>[2];
 }
 
-export async function startGrpc({ channel, ...options }: FixtureOptions = {}): Promise<GrpcFixture> {
-  const services = fakeServices();
+export async function startGrpc({ channel, declared, ...options }: FixtureOptions = {}): Promise<GrpcFixture> {
+  const services = fakeServices(true, 0, declared);
   const errors: unknown[] = [];
   const clock = { aheadMs: 0 };
   const server = new GrpcServer({

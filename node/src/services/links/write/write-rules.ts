@@ -34,6 +34,7 @@ import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { holderOf, readHolders } from '../../shared/code-holders.ts';
 import type { Holder } from '../../shared/code-holders.ts';
+import { checkUndeclaredFields, isBesideOperator } from '../../shared/declared.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
@@ -192,7 +193,7 @@ export async function checkTransaction(
 
 /**
  * Checks the updates that one request makes to one link, and records it if it becomes an alias. The link is read only if
- * they could change its external ID, or where its visitors go. @throws ServiceError
+ * they could change its external ID or where its visitors go, or if a resource may declare it. @throws ServiceError
  */
 export async function checkUpdates(
   context: CreateContext,
@@ -303,7 +304,8 @@ function writerOf(actor: Caller | undefined, creatorId = ''): Writer {
   return namespace === undefined ? { isExempt: isAdmin } : { isExempt: false, owns: (id) => id.startsWith(namespace) };
 }
 
-function dependsOnLink({ policy }: CreateContext, update: UpdateLink, actor: Caller | undefined): boolean {
+function dependsOnLink(context: CreateContext, update: UpdateLink, actor: Caller | undefined): boolean {
+  if (isBesideOperator(context, actor)) return true;
   const { code, disabled, expiresAtMs, attributes = {} } = update;
   if (attributes.externalId || isAliasUrl(update.url) || ruleProblems(attributes.rules ?? []).length > 0) return true;
   // A client must not change these on an alias of a blocked link.
@@ -311,7 +313,7 @@ function dependsOnLink({ policy }: CreateContext, update: UpdateLink, actor: Cal
     return true;
   if (disabled === false || expiresAtMs !== undefined || attributes.expiredUrl) return true;
   if ((attributes.validFromMs ?? attributes.maxVisits) !== undefined) return true;
-  return acceptsRemainder(attributes) && matchesOneCase(policy, code);
+  return acceptsRemainder(attributes) && matchesOneCase(context.policy, code);
 }
 
 function withUpdate(link: Link, { url, expiresAtMs, disabled, attributes }: UpdateLink): Link {
@@ -328,6 +330,7 @@ async function checkChange(context: CreateContext, change: Change, options: Writ
   const { code, creatorId } = after;
   const { domain } = splitCode(code);
   const { owns } = writer;
+  if (before.removal !== 'deleted') checkUndeclaredFields(context, { before: before.link, after }, options.actor);
   await checkBlockedAlias(context, { before: before.link, after, endsRemoval, isExempt: writer.isExempt }, options);
   const parsed = parseLinkUrl(after.url);
   if (parsed.kind === 'alias' && (after.url !== before.link.url || endsRemoval))
