@@ -30,6 +30,14 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     interfaces: ['http > read schemas > AuditStatus > state > no longer has the value "belowLevel"'],
   },
   {
+    step: 'Omitting `spec.replicas`',
+    interfaces: [
+      'charts > shortlink-cluster > values > spec > replicas > default changed from 3 to none',
+      'charts > shortlink-cluster > defaults > spec.replicas > was removed',
+      'resource > v1alpha1 > spec > replicas > default changed from 3 to none',
+    ],
+  },
+  {
     step: 'accept connections for ten seconds',
     interfaces: [
       'charts > shortlink-cluster > values > spec > shutdown > lameDuck > default changed from "2s" to "10s"',

@@ -64,7 +64,7 @@ spec:
                   maxLength: 60
             spec:
               type: object
-              description: The desired state of the link. The operator reverts other changes to these fields.
+              description: The desired state of the link. The nodes reject other changes to these fields.
               required: [clusterRef, code, url]
               properties:
                 clusterRef:

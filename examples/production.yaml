@@ -16,8 +16,6 @@ spec:
   progressDeadline: 10m
   scheduling: { hostSpread: Exclusive }
   links: { publicUrl: 'https://s.example.com' }
-  # Keep serving redirects from local data while a shard has no quorum.
-  redirect: { serveWithoutQuorum: true }
   objectStore:
     url: s3://example-links/links
     region: eu-central-1

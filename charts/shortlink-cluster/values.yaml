@@ -12,7 +12,6 @@ keep: false
 
 # ShortLinkCluster spec, passed through unchanged. Every field is supported, including `objectStore`, `backup` and `bootstrap`.
 spec:
-  replicas: 3
   storage:
     size: 10Gi
 

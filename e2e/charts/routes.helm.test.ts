@@ -67,7 +67,7 @@ describe.skipIf('missing' in helm)('Ingress and HTTPRoute rendering', () => {
   });
 
   it('on GKE, configures timeouts and health checks through GKE policies', async () => {
-    const manifests = await chart.render({ ...example('gke'), spec: { redirect: { serveWithoutQuorum: true } } });
+    const manifests = await chart.render(example('gke'));
     const specsOf = (wanted: string): unknown[] =>
       manifests.filter(({ kind }) => kind === wanted).map(({ spec }) => spec);
     const check = (name: string, requestPath: string): Json => ({

@@ -16,10 +16,9 @@ spec:
     credentialsSecretRef: { name: bucket }
   # The certificates of all regions must share one CA.
   tls: { mode: Secret, secretRef: { name: peers } }
-  # Keep serving redirects during a partition between the regions.
-  redirect: { serveWithoutQuorum: true }
   region:
     name: eu
     peerHost: '{pod}.eu.example.com'
-    # The source addresses of the pods in us.
+    # The name in the certificate of us, and the source addresses of its pods.
+    peerNames: ['*.us.example.com']
     peerCIDRs: [10.20.0.0/16]

@@ -16,8 +16,6 @@ spec:
     credentialsSecretRef: { name: bucket }
   # The certificates of all regions must share one CA.
   tls: { mode: Secret, secretRef: { name: peers } }
-  # Keep serving redirects during a partition between the regions.
-  redirect: { serveWithoutQuorum: true }
   region:
     name: us
     peerHost: '{pod}.us.example.com'

@@ -16,6 +16,7 @@ import type { KubeDiscovery } from './ports/discovery.ts';
 import type { KubeApi, KubeObject, Resource } from './ports/kube-api.ts';
 import type { Logger } from './ports/logger.ts';
 import { Actor } from './reconcile/actor.ts';
+import { ApiPods } from './reconcile/api-pods.ts';
 import { CertificateWriter } from './reconcile/certificates/certificate-writer.ts';
 import { Epochs } from './reconcile/epochs.ts';
 import { KeyHandler, keyKind } from './reconcile/keys/key-handler.ts';
@@ -236,6 +237,7 @@ export class Operator {
       cachedReads,
       warnings: new WarningReader(api, clock),
       podRetries: new PodRetries(api, clock),
+      apiPods: new ApiPods(api),
       pki: nodePki,
       actor: new Actor({ api, applier, expectations, cachedReads, certificates }),
       applier,

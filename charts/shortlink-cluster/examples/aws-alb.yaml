@@ -11,8 +11,7 @@ ingress:
       # The controller finds the certificates for these hosts in AWS Certificate Manager.
       alb.ingress.kubernetes.io/listen-ports: '[{"HTTP": 80}, {"HTTPS": 443}]'
       alb.ingress.kubernetes.io/ssl-redirect: '443'
-      # With spec.redirect.serveWithoutQuorum, append ?allow=stale.
-      alb.ingress.kubernetes.io/healthcheck-path: /~ready
+      alb.ingress.kubernetes.io/healthcheck-path: /~ready?allow=stale
       alb.ingress.kubernetes.io/target-group-attributes: deregistration_delay.timeout_seconds=30
   api:
     host: api.example.com

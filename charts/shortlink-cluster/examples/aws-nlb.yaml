@@ -16,8 +16,7 @@ spec:
         service.beta.kubernetes.io/aws-load-balancer-ssl-cert: arn:aws:acm:REGION:ACCOUNT:certificate/ID
         service.beta.kubernetes.io/aws-load-balancer-ssl-ports: '443'
         service.beta.kubernetes.io/aws-load-balancer-healthcheck-protocol: HTTP
-        # With spec.redirect.serveWithoutQuorum, append ?allow=stale.
-        service.beta.kubernetes.io/aws-load-balancer-healthcheck-path: /~ready
+        service.beta.kubernetes.io/aws-load-balancer-healthcheck-path: /~ready?allow=stale
         # Without preserve_client_ip, all visitors have the address of the load balancer.
         service.beta.kubernetes.io/aws-load-balancer-target-group-attributes: preserve_client_ip.enabled=true,deregistration_delay.timeout_seconds=60
   shutdown:

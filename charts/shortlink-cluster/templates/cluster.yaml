@@ -15,4 +15,4 @@ metadata:
     {{- end }}
   {{- end }}
 spec:
-  {{- toYaml .Values.spec | nindent 2 }}
+  {{- toYaml (ternary (omit .Values.spec "replicas") .Values.spec (empty .Values.spec.replicas)) | nindent 2 }}

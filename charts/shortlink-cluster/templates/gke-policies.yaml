@@ -5,7 +5,7 @@
 {{- if and (eq $role "api") (eq (dig "tls" "api" "" $.Values.spec) "Required") }}
 {{- fail "httpRoute.gke connects to the plaintext API ports, which spec.tls.api=Required closes; set it to Offered, or remove httpRoute.api.host" }}
 {{- end }}
-{{- $allowsStale := and (eq $role "redirect") (dig "redirect" "serveWithoutQuorum" false $.Values.spec) }}
+{{- $allowsStale := and (eq $role "redirect") (dig "redirect" "serveWithoutQuorum" true $.Values.spec) }}
 ---
 apiVersion: networking.gke.io/v1
 kind: HealthCheckPolicy

@@ -151,8 +151,8 @@ spec:
                   format: int32
                   description: >-
                     Number of nodes. Use an odd number, because an even number tolerates no more failures than the odd
-                    number below it. Nodes are drained before a scale-down removes them.
-                  default: 3
+                    number below it. Nodes are drained before a scale-down removes them. Defaults to
+                    `status.defaultReplicas`, so omitting it removes no node.
                   minimum: 1
                   maximum: 64
                 image:
@@ -570,6 +570,18 @@ spec:
                         `{pod}.us.example.com`. Defaults to `{pod}.NAME-nodes.NAMESPACE.svc`. A change restarts the pods.
                       maxLength: 200
                       pattern: ^[{]pod[}]([.][a-z0-9]([a-z0-9-]*[a-z0-9])?){2,}$
+                    peerNames:
+                      type: array
+                      description: >-
+                        DNS names in the certificates of the regions that may join through this one. The regions that are
+                        already members need no entry. A change restarts the pods.
+                      maxItems: 32
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: A name such as `*.us.example.com`.
+                        maxLength: 253
+                        pattern: ^([*]|[a-z0-9]([a-z0-9-]*[a-z0-9])?)([.][a-z0-9]([a-z0-9-]*[a-z0-9])?)+$
                     peerCIDRs:
                       type: array
                       description: Source addresses of the other regions' nodes, which the NetworkPolicy admits to port 8083.
@@ -1440,7 +1452,7 @@ spec:
                       default: 302
                     serveWithoutQuorum:
                       type: boolean
-                      description: If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service when quorum is lost. A pod that is partitioned from the others then also keeps receiving requests. Changing this field restarts the pods.
+                      description: If true, a pod without a quorum stays in the redirect Service while it can serve stale redirects, and leaves only the API Service. A partitioned pod then also keeps receiving visitors. Defaults to `status.defaultServeWithoutQuorum`. A change restarts the pods.
                     maxAgeSeconds:
                       type: integer
                       format: int32
@@ -2569,6 +2581,15 @@ spec:
                   description: >-
                     Value used if `spec.oidc` is set and `spec.signIn` is not. It is true only for a cluster that already
                     had single sign-on and invitations when this was recorded.
+                defaultReplicas:
+                  type: integer
+                  format: int32
+                  description: Number of nodes if `spec.replicas` is unset. It is the number that the cluster has reached, and at least 3.
+                defaultServeWithoutQuorum:
+                  type: boolean
+                  description: >-
+                    Used if `spec.redirect.serveWithoutQuorum` is unset. It is true, unless the cluster already ran
+                    without that setting when the operator recorded its defaults.
                 version:
                   type: string
                   description: Oldest version running on any node.

@@ -73,7 +73,7 @@ spec:
                   maxLength: 56
             spec:
               type: object
-              description: The desired state of the key. The operator reverts other changes to it.
+              description: The desired state of the key. The nodes reject other changes to it.
               required: [clusterRef, role]
               properties:
                 clusterRef:
@@ -103,7 +103,7 @@ spec:
                   maximum: 100000000
                 secretName:
                   type: string
-                  description: The name of the Secret to create. Defaults to the name of this resource. A change replaces the key.
+                  description: The name of the Secret to create. Defaults to the name of this resource. A change replaces the key, without an overlap unless `rotation.counter` changes too.
                   maxLength: 253
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                 secretMetadata:

@@ -75,6 +75,5 @@ metadata:
   name: links
   namespace: shortlink-system
 spec:
-  replicas: 3
   storage:
     size: 10Gi

@@ -363,6 +363,8 @@ spec:
       - 10.20.0.0/16
       - fd00:20::/64
     peerHost: "{pod}.eu.example.com"
+    peerNames:
+      - "*.us.example.com"
   regions:
     homes:
       - eu

@@ -79,6 +79,5 @@ metadata:
   name: go
   namespace: shortlink-system
 spec:
-  replicas: 3
   storage:
     size: 10Gi

@@ -4,6 +4,7 @@ import { Client, Metadata, status } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServiceError } from '@grpc/grpc-js';
 import { defined } from '@shortlink/common/assert.ts';
 import type { KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
+import { operatorHeader } from '@shortlink/common/managed.ts';
 import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
 import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import {
@@ -259,6 +260,7 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
     signal.throwIfAborted();
     const metadata = new Metadata();
     metadata.set('authorization', `Bearer ${checkedToken(await this.#token(address, signal))}`);
+    metadata.set(operatorHeader, 'true');
     try {
       return await run(await this.#adminOf(address, signal), { metadata, deadline: Date.now() + callTimeoutMs });
     } catch (error) {

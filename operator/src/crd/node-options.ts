@@ -136,6 +136,7 @@ export const nodeOptions = {
 
 /** The options that the previous release lacks, with the release that introduces each. */
 export const optionReleases: Readonly<Partial<Record<string, string>>> = {
+  'node.declaredFile': '0.11',
   'peer.allowPlaintext': '0.11',
   'tls.peer.allowedNames': '0.11',
 };

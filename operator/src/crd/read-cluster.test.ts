@@ -22,7 +22,6 @@ describe('a ShortLinkCluster', () => {
     expect(read.cluster).toMatchObject({
       metadata: least.metadata,
       spec: {
-        replicas: 3,
         storage: { size: '1Gi' },
         shards: { initial: 1, replicas: 3 },
         chunks: { sealAfterSize: '256Mi', redundancy: 2 },

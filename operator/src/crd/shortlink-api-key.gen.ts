@@ -5,13 +5,13 @@ import type { KubeObject } from '../ports/kube-api.ts';
 
 /** An API key that the operator maintains in a ShortLinkCluster, and whose token it stores in a Secret. */
 export interface ShortLinkAPIKey extends KubeObject {
-  /** The desired state of the key. The operator reverts other changes to it. */
+  /** The desired state of the key. The nodes reject other changes to it. */
   readonly spec: ShortLinkAPIKeySpec;
   /** The state of the key, as last observed by the operator. */
   readonly status?: ShortLinkAPIKeyStatus;
 }
 
-/** The desired state of the key. The operator reverts other changes to it. */
+/** The desired state of the key. The nodes reject other changes to it. */
 export interface ShortLinkAPIKeySpec {
   /**
    * The ShortLinkCluster that issues the key. A change moves the resource, and the key keeps working in the previous
@@ -22,7 +22,10 @@ export interface ShortLinkAPIKeySpec {
   readonly role: 'viewer' | 'member' | 'contributor' | 'editor' | 'auditor';
   /** The rate limit of the key on each node. Unlimited by default. A change keeps the token. */
   readonly requestsPerMinute?: number;
-  /** The name of the Secret to create. Defaults to the name of this resource. A change replaces the key. */
+  /**
+   * The name of the Secret to create. Defaults to the name of this resource. A change replaces the key, without an
+   * overlap unless `rotation.counter` changes too.
+   */
   readonly secretName?: string;
   /** Labels and annotations of the Secret. A change keeps the token. */
   readonly secretMetadata?: SecretMetadataSpec;

@@ -45,7 +45,6 @@ export const shortLinkClusterSchema: Schema = {
         "replicas": {
           "type": "integer",
           "format": "int32",
-          "default": 3,
           "minimum": 1,
           "maximum": 64
         },
@@ -387,6 +386,16 @@ export const shortLinkClusterSchema: Schema = {
               "type": "string",
               "pattern": "^[{]pod[}]([.][a-z0-9]([a-z0-9-]*[a-z0-9])?){2,}$",
               "maxLength": 200
+            },
+            "peerNames": {
+              "type": "array",
+              "maxItems": 32,
+              "items": {
+                "type": "string",
+                "pattern": "^([*]|[a-z0-9]([a-z0-9-]*[a-z0-9])?)([.][a-z0-9]([a-z0-9-]*[a-z0-9])?)+$",
+                "maxLength": 253
+              },
+              "x-kubernetes-list-type": "set"
             },
             "peerCIDRs": {
               "type": "array",
@@ -2338,6 +2347,13 @@ export const shortLinkClusterSchema: Schema = {
           ]
         },
         "defaultInvitations": {
+          "type": "boolean"
+        },
+        "defaultReplicas": {
+          "type": "integer",
+          "format": "int32"
+        },
+        "defaultServeWithoutQuorum": {
           "type": "boolean"
         },
         "version": {

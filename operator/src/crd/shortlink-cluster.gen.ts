@@ -17,9 +17,10 @@ export interface ShortLinkCluster extends KubeObject {
 export interface ShortLinkClusterSpec {
   /**
    * Number of nodes. Use an odd number, because an even number tolerates no more failures than the odd number below it.
-   * Nodes are drained before a scale-down removes them.
+   * Nodes are drained before a scale-down removes them. Defaults to `status.defaultReplicas`, so omitting it removes no
+   * node.
    */
-  readonly replicas: number;
+  readonly replicas?: number;
   /**
    * Container image of the nodes. Defaults to `status.defaultImage`, which the operator records when it first
    * reconciles the cluster. Upgrading the operator does not change it.
@@ -405,6 +406,11 @@ export interface RegionSpec {
    * `{pod}.us.example.com`. Defaults to `{pod}.NAME-nodes.NAMESPACE.svc`. A change restarts the pods.
    */
   readonly peerHost?: string;
+  /**
+   * DNS names in the certificates of the regions that may join through this one. The regions that are already members
+   * need no entry. A change restarts the pods.
+   */
+  readonly peerNames?: readonly string[];
   /** Source addresses of the other regions' nodes, which the NetworkPolicy admits to port 8083. */
   readonly peerCIDRs?: readonly string[];
   /**
@@ -771,9 +777,9 @@ export interface RedirectSpec {
   /** HTTP status of a redirect. Clients cache any of them for `maxAgeSeconds`. */
   readonly status: 301 | 302 | 303 | 307 | 308;
   /**
-   * If true, pods stay ready while they can serve stale redirects, so that known links keep working through the Service
-   * when quorum is lost. A pod that is partitioned from the others then also keeps receiving requests. Changing this
-   * field restarts the pods.
+   * If true, a pod without a quorum stays in the redirect Service while it can serve stale redirects, and leaves only
+   * the API Service. A partitioned pod then also keeps receiving visitors. Defaults to
+   * `status.defaultServeWithoutQuorum`. A change restarts the pods.
    */
   readonly serveWithoutQuorum?: boolean;
   /**
@@ -1341,6 +1347,13 @@ export interface ShortLinkClusterStatus {
    * sign-on and invitations when this was recorded.
    */
   readonly defaultInvitations?: boolean;
+  /** Number of nodes if `spec.replicas` is unset. It is the number that the cluster has reached, and at least 3. */
+  readonly defaultReplicas?: number;
+  /**
+   * Used if `spec.redirect.serveWithoutQuorum` is unset. It is true, unless the cluster already ran without that
+   * setting when the operator recorded its defaults.
+   */
+  readonly defaultServeWithoutQuorum?: boolean;
   /** Oldest version running on any node. */
   readonly version?: string;
   /** Number of pods. */

@@ -5,13 +5,13 @@ import type { KubeObject } from '../ports/kube-api.ts';
 
 /** A short link that the operator maintains in a ShortLinkCluster. */
 export interface ShortLink extends KubeObject {
-  /** The desired state of the link. The operator reverts other changes to these fields. */
+  /** The desired state of the link. The nodes reject other changes to these fields. */
   readonly spec: ShortLinkSpec;
   /** The state of the link, as last observed by the operator. */
   readonly status?: ShortLinkStatus;
 }
 
-/** The desired state of the link. The operator reverts other changes to these fields. */
+/** The desired state of the link. The nodes reject other changes to these fields. */
 export interface ShortLinkSpec {
   /**
    * The ShortLinkCluster that stores the link. A change moves the resource, and the link keeps working in the previous

@@ -36,7 +36,12 @@ it.each([
   [{}, {}, '*.links-nodes.default.svc'],
   [{ mode: 'Disabled' }, {}, undefined],
   [{ mode: 'Secret', secretRef: { name: 'own' } }, {}, '*.links-nodes.default.svc'],
-  [{ mode: 'Secret', secretRef: { name: 'own' } }, { region: { name: 'eu' } }, undefined],
+  [{ mode: 'Secret', secretRef: { name: 'own' } }, { region: { name: 'eu' } }, '*.links-nodes.default.svc'],
+  [
+    { mode: 'Secret', secretRef: { name: 'own' } },
+    { region: { name: 'eu', peerHost: '{pod}.eu.example.com', peerNames: ['*.us.example.com'] } },
+    '*.links-nodes.default.svc,*.eu.example.com,*.us.example.com',
+  ],
 ])('with the TLS settings %j and the spec %j, peers must have the name %s', (tls, more, name) => {
   expect(portOptions(inputOf(tls, more))['tls.peer.allowedNames']).toBe(name);
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which pods serve the APIs on dedicated TLS ports, and with which node options (ADR 0035).
 import type { ClusterInput } from './cluster-input.ts';
-import { livePort, podHost, ports, respPorts, tlsPorts } from './names.ts';
+import { livePort, peerHost, podHost, ports, respPorts, tlsPorts } from './names.ts';
 import { paths } from './pod-volumes.ts';
 
 /**
@@ -41,13 +41,14 @@ export function portOptions(cluster: ClusterInput): Readonly<Record<string, stri
   const live = pod.requiresTls === true ? {} : { 'live.address': `0.0.0.0:${livePort}` };
   if (pod.tlsSecret === undefined) return { ...live, ...respOptions(cluster), 'peer.allowPlaintext': 'true' };
   const host = podHost(cluster, '$(POD_NAME)');
+  const peerNames = [podHost(cluster, '*'), peerHost(cluster, pod.peerHost, '*'), ...(pod.peerNames ?? [])];
   return {
     ...live,
     ...respOptions(cluster),
     'api.tlsAddress': `0.0.0.0:${tlsPorts['tls-api']}`,
     'grpc.tlsAddress': `0.0.0.0:${tlsPorts['tls-grpc']}`,
     'live.tlsAddress': `0.0.0.0:${tlsPorts['tls-live']}`,
-    ...(cluster.hasRegions !== true && { 'tls.peer.allowedNames': podHost(cluster, '*') }),
+    'tls.peer.allowedNames': [...new Set(peerNames)].join(','),
     'tls.api.certFile': `${paths.tls}/tls.crt`,
     'tls.api.keyFile': `${paths.tls}/tls.key`,
     ...(pod.requiresTls === true

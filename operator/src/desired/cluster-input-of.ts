@@ -28,7 +28,6 @@ export function clusterInputOf(cluster: ShortLinkCluster, image: string): Cluste
     budgetMode: spec.disruptionBudget.mode,
     networkPolicy: spec.networkPolicy.enabled,
     peerCidrs: spec.region?.peerCIDRs,
-    hasRegions: (spec.region ?? cluster.status?.regions) !== undefined,
     podMonitor: spec.monitoring.podMonitor.enabled ? spec.monitoring.podMonitor : undefined,
     rebuild: rebuildOf(spec.bootstrap),
     pod: podInputOf(cluster, image),
@@ -59,9 +58,10 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
     oidcCaSecret: caSecretRef?.name,
     tlsSecret: tlsSecretOf(cluster),
     requiresTls: spec.tls.api === 'Required' ? true : undefined,
-    servesWithoutQuorum: spec.redirect.serveWithoutQuorum === true ? true : undefined,
+    servesWithoutQuorum: servesWithoutQuorum(cluster) ? true : undefined,
     servesResp: spec.services.api.resp === true ? true : undefined,
     peerHost: spec.region?.peerHost,
+    peerNames: spec.region?.peerNames,
     join: spec.region?.join,
     tokensSecret: apiTokens.secretRef?.name ?? objectNames(metadata.name).adminToken,
     resources: { ...withinLimits(spec.resources) },
@@ -72,6 +72,10 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
     accountName: spec.serviceAccount?.name,
     podTemplate: overlayOf(spec.podTemplate),
   };
+}
+
+export function servesWithoutQuorum({ spec, status }: ShortLinkCluster): boolean {
+  return spec.redirect.serveWithoutQuorum ?? status?.defaultServeWithoutQuorum ?? false;
 }
 
 function rebuildOf(bootstrap: ShortLinkCluster['spec']['bootstrap']): RebuildInput | undefined {

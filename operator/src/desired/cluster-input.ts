@@ -80,6 +80,8 @@ export interface PodInput {
    * in the headless Service.
    */
   readonly peerHost?: string | undefined;
+  /** The DNS names in the certificates of regions that may join. */
+  readonly peerNames?: readonly string[] | undefined;
   /**
    * The peer addresses of nodes in the first region, which these pods join. Undefined if these pods form the cluster
    * themselves. A node reads the addresses only at startup.
@@ -158,8 +160,6 @@ export interface ClusterInput {
   readonly networkPolicy: boolean;
   /** The source address ranges of nodes in other regions. */
   readonly peerCidrs?: readonly string[] | undefined;
-  /** Whether nodes of other regions may connect. The names in their certificates are unknown here. */
-  readonly hasRegions?: boolean | undefined;
   /** Undefined if the spec does not enable a PodMonitor. */
   readonly podMonitor?: PodMonitorInput | undefined;
   /** Undefined when the cluster starts empty. */
@@ -194,6 +194,8 @@ export interface Facts {
   readonly retainedConfigs?: Readonly<Record<string, string>> | undefined;
   /** The names of the API Service's ports, if it exists and is reachable from outside Kubernetes. */
   readonly externalApiPorts?: readonly string[] | undefined;
+  /** Whether a pod lacks the label that the API Service would select. */
+  readonly hasUnlabelledPod?: boolean | undefined;
   /** Whether the Prometheus operator's PodMonitor CRD is installed. */
   readonly servesPodMonitors?: boolean | undefined;
 }

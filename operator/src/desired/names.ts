@@ -6,7 +6,11 @@ type Identity = Pick<ClusterInput, 'name' | 'namespace'>;
 
 export const clusterLabel = 'shortlink.dev/cluster';
 export const componentLabel = 'app.kubernetes.io/component';
+/** A pod label that the operator sets to `false` while the pod is ready only for stale redirects. */
+export const servesApiLabel = 'shortlink.dev/serves-api';
 
+/** A pod annotation that tells the node which of its settings the spec declares. See `node.declaredFile`. */
+export const declaredSettingsAnnotation = 'shortlink.dev/declared-settings';
 /** A pod annotation that the operator sets to the zone of the pod's machine. */
 export const zoneAnnotation = 'shortlink.dev/zone';
 /** A pod annotation that the operator sets to `true` while the node must not run. */
@@ -61,6 +65,9 @@ export const retriedAtAnnotation = 'shortlink.dev/retried-at';
 export const nodeContainer = 'node';
 /** Name of the init container that restores a volume. */
 export const rebuildContainer = 'rebuild';
+
+/** A variable of the init container with `bootstrap.fromObjectStore.discard`. Older images would reject a flag. */
+export const discardVariable = 'RESTORE_DISCARD';
 
 /** The readiness probe path that also succeeds while a node can serve only stale redirects. */
 export const staleReadinessPath = '/readyz?allow=stale';

@@ -6,6 +6,7 @@ import { withDefaultRequests } from './container-resources.ts';
 import { podMetadata } from './declared-metadata.ts';
 import { isFields, mergePod } from './merge.ts';
 import {
+  discardVariable,
   keptByArgoCd,
   nodeContainer,
   objectLabels,
@@ -16,6 +17,7 @@ import {
   ports,
   rebuildContainer,
   selector,
+  servesApiLabel,
   staleReadinessPath,
 } from './names.ts';
 import { optionVariables, variablesOf } from './node-options.ts';
@@ -75,7 +77,7 @@ export function podTemplate(cluster: ClusterInput, facts: Pick<Facts, 'formed'>)
   const restoreArguments = facts.formed ? undefined : rebuildArguments(cluster);
   return {
     metadata: {
-      labels: { ...inherited.labels, ...overlay?.labels, ...objectLabels(cluster.name) },
+      labels: { ...inherited.labels, ...overlay?.labels, ...objectLabels(cluster.name), [servesApiLabel]: 'true' },
       annotations: {
         ...keptByArgoCd,
         ...inherited.annotations,
@@ -210,7 +212,11 @@ function fixedSpec(cluster: ClusterInput): Fields {
         command: ['shortlink'],
         // Flags take precedence over environment variables and the configuration file.
         args: ['node', ...identityFlags(cluster)],
-        env: [podNameVariable, ...optionVariables(pod), ...variablesOf(portOptions(cluster))],
+        env: [
+          podNameVariable,
+          ...optionVariables(pod),
+          ...variablesOf({ ...portOptions(cluster), 'node.declaredFile': `${paths.pod}/declared` }),
+        ],
         ports: Object.entries(containerPorts(cluster)).map(([name, containerPort]) => ({
           name,
           containerPort,
@@ -260,6 +266,7 @@ function identityFlags(cluster: ClusterInput): readonly string[] {
  */
 function rebuildSpec(cluster: ClusterInput, args: readonly string[]): Fields {
   const { pod } = cluster;
+  const discard = discardedClusters(cluster);
   return {
     initContainers: [
       {
@@ -269,7 +276,12 @@ function rebuildSpec(cluster: ClusterInput, args: readonly string[]): Fields {
         command: ['shortlink'],
         args,
         // The UID makes a rejection permanent for this resource.
-        env: [podNameVariable, { name: 'RESTORE_RESOURCE_UID', value: cluster.uid }, ...optionVariables(pod)],
+        env: [
+          podNameVariable,
+          { name: 'RESTORE_RESOURCE_UID', value: cluster.uid },
+          ...(discard === undefined ? [] : [{ name: discardVariable, value: discard }]),
+          ...optionVariables(pod),
+        ],
         resources: withDefaultRequests(pod.resources),
         securityContext: restricted,
         volumeMounts: mounted(cluster).mounts,
@@ -311,7 +323,7 @@ function containerNamed(containers: unknown, name: string): Fields | undefined {
 export function rebuildArguments(cluster: ClusterInput): readonly string[] | undefined {
   const { rebuild } = cluster;
   if (rebuild === undefined) return undefined;
-  const { url, clusterId, at, backup, copy, takeOver, exact, adopt, skipDamaged, again, discard = [] } = rebuild;
+  const { url, clusterId, at, backup, copy, takeOver, exact, adopt, skipDamaged, again } = rebuild;
   const flags = [
     ...(url === undefined ? [] : [`--from=${url}`]),
     ...(clusterId === undefined ? [] : [`--cluster=${clusterId}`]),
@@ -323,9 +335,13 @@ export function rebuildArguments(cluster: ClusterInput): readonly string[] | und
     ...(adopt ? ['--adopt'] : []),
     ...(skipDamaged ? ['--skip-damaged'] : []),
     ...(again ? ['--again'] : []),
-    ...(discard.length === 0 ? [] : [`--discard=${discard.join(',')}`]),
   ];
   return ['cluster', 'rebuild-volume', ...identityFlags(cluster), ...flags];
+}
+
+/** Returns the value of `discardVariable`, if any. */
+export function discardedClusters({ rebuild }: ClusterInput): string | undefined {
+  return rebuild?.discard?.join(',') || undefined;
 }
 
 /** Returns the pod's termination grace period: the node's shutdown limits plus a margin. */

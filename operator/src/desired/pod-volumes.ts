@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines a pod's volumes and mounts for data, configuration, tokens, certificates and object store credentials.
 import type { ClusterInput, Fields, PodInput } from './cluster-input.ts';
-import { fenceAnnotation, objectNames, zoneAnnotation } from './names.ts';
+import { declaredSettingsAnnotation, fenceAnnotation, objectNames, zoneAnnotation } from './names.ts';
 import { podHash } from './pod-hash.ts';
 
 /** The parent directory of all configuration mounts. */
@@ -84,7 +84,11 @@ function configSource(name: string, pod: PodInput): Fields {
 }
 
 /** Exposes pod annotations as files. A file is empty while its annotation is missing. */
-const podFiles = Object.entries({ zone: zoneAnnotation, fenced: fenceAnnotation }).map(([path, annotation]) => ({
+const podFiles = Object.entries({
+  zone: zoneAnnotation,
+  fenced: fenceAnnotation,
+  declared: declaredSettingsAnnotation,
+}).map(([path, annotation]) => ({
   path,
   fieldRef: { fieldPath: `metadata.annotations['${annotation}']` },
 }));

@@ -2,9 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { readCluster } from '../crd/read-cluster.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
-import { peerNameProblem } from '../plan/certificate-renewal.ts';
-import type { CertificatesState } from '../plan/observed.ts';
-import { tlsIntentOf } from '../reconcile/certificates/tls-intent.ts';
 import { issuedCertificate } from './certificate-secrets.ts';
 import { clusterInputOf } from './cluster-input-of.ts';
 import type { ClusterInput } from './cluster-input.ts';
@@ -44,16 +41,6 @@ describe('the objects of a region', () => {
     expect(pod).toContain('{"name":"SHORTLINK_NODE_REGION","value":"us"}');
     const { dnsNames } = issuedCertificate(input, clusterWith({}).spec.tls).spec;
     expect(dnsNames).toEqual(expect.arrayContaining(['*.us.example.com', '*.links-us-nodes.web.svc']));
-  });
-
-  it('the certificate must cover the peer host', () => {
-    const tls = tlsIntentOf(clusterWith({ region: us }));
-    const problemWith = (...dnsNames: readonly string[]): string | undefined => {
-      const certificates = { nodes: { kind: 'whole', content: { dnsNames } } } as CertificatesState;
-      return peerNameProblem({ certificates }, { tls });
-    };
-    expect(problemWith('*.links-us-nodes.web.svc')).toContain('to cover *.us.example.com');
-    expect(problemWith('*.us.example.com')).toBeUndefined();
   });
 
   it('the NetworkPolicy allows other regions to reach only the peer port', () => {

@@ -4,7 +4,7 @@ import type { KubeObject } from '../ports/kube-api.ts';
 import { enabledRespPorts } from './api-tls.ts';
 import type { ClusterInput, Facts, Fields, ServiceInput } from './cluster-input.ts';
 import { head } from './metadata.ts';
-import { livePort, objectNames, ports, selector, tlsPorts } from './names.ts';
+import { livePort, objectNames, ports, selector, servesApiLabel, tlsPorts } from './names.ts';
 import { resources } from './resources.ts';
 
 export interface Service extends KubeObject {
@@ -65,7 +65,10 @@ export function publishedApiPorts(
  * The Service for API clients. It targets container ports by name, so each Service port routes only to the pods that
  * have that port.
  */
-export function apiService(cluster: ClusterInput, facts: Pick<Facts, 'externalApiPorts'> = {}): Service {
+export function apiService(
+  cluster: ClusterInput,
+  facts: Pick<Facts, 'externalApiPorts' | 'hasUnlabelledPod'> = {},
+): Service {
   const { apiService: name } = objectNames(cluster.name);
   const http = { ...servicePort('http', 80), targetPort: 'api' };
   const grpc = { ...servicePort('grpc', ports.grpc), appProtocol: 'kubernetes.io/h2c' };
@@ -86,7 +89,14 @@ export function apiService(cluster: ClusterInput, facts: Pick<Facts, 'externalAp
   const secure = hasTls ? tls : [];
   // Some load balancers health-check only the first port.
   const isTlsFirst = cluster.pod.requiresTls === true || !hasPlain;
-  return clientService(cluster, name, cluster.services.api, isTlsFirst ? [...secure, ...plain] : [...plain, ...secure]);
+  const service = clientService(
+    cluster,
+    name,
+    cluster.services.api,
+    isTlsFirst ? [...secure, ...plain] : [...plain, ...secure],
+  );
+  if (cluster.pod.servesWithoutQuorum !== true || facts.hasUnlabelledPod === true) return service;
+  return { ...service, spec: { ...service.spec, selector: { ...selector(cluster.name), [servesApiLabel]: 'true' } } };
 }
 
 function clientService(

@@ -13,7 +13,10 @@ export function planBootstrap({ pods, statefulSet }: Observed, intent: Intent): 
     return { steps: [] };
   const steps = pods
     .filter(({ isDeleting, isFenced }) => !isDeleting && !isFenced)
-    .filter(({ rebuildArguments }) => rebuildArguments?.join(' ') !== intent.rebuildArguments?.join(' '))
+    .filter(
+      ({ rebuildArguments, discard }) =>
+        rebuildArguments?.join(' ') !== intent.rebuildArguments?.join(' ') || discard !== intent.discard,
+    )
     .map(({ name, uid, resourceVersion }): Step => ({
       action: { kind: 'deletePod', pod: name, version: { uid, resourceVersion } },
       reason: 'spec.bootstrap has changed, and the cluster has not formed yet',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
-import { certificatesProblem, peerNameProblem, planCertificates, propagationMs } from './certificate-renewal.ts';
+import { certificatesProblem, planCertificates, propagationMs } from './certificate-renewal.ts';
 import type { Intent, TlsIntent } from './intent.ts';
 import { makePlan } from './make-plan.ts';
 import type { AuthorityState, CertificatesState, CertificateState, Observed } from './observed.ts';
@@ -232,9 +232,4 @@ it('waits while cert-manager is unusable', () => {
 
 it('replaces an expired certificate without waiting for trust in a new CA', () => {
   expect(plan({ nodes: whole({ ...leaf, trusted: ['old'], issuer: 'old', notAfterMs: nowMs }) })).toEqual(['issue']);
-});
-
-it('accepts a certificate only if it covers the peer name', () => {
-  expect(peerNameProblem(seen({}), { tls: { ...tls, peerName: tls.dnsNames[0] } })).toBeUndefined();
-  expect(peerNameProblem(seen({}), { tls: { ...tls, peerName: '*.west.example' } })).toContain('to cover');
 });

@@ -61,27 +61,7 @@ export function certificatesProblem({ certificates }: Observed, { tls }: Intent)
   if (nodes.kind === 'missing') return `Secret ${nodesSecret}, which ${source}`;
   return nodes.kind === 'damaged'
     ? `Secret ${nodesSecret}, which ${source}, to be repaired: ${nodes.problem}`
-    : peerNameProblem({ certificates }, { tls });
-}
-
-/**
- * Checks that the certificate covers the pods' advertised host names, because peers would otherwise reject connections
- * to these pods.
- */
-export function peerNameProblem(
-  { certificates }: Pick<Observed, 'certificates'>,
-  { tls }: Pick<Intent, 'tls'>,
-): string | undefined {
-  if (tls === undefined || certificates?.nodes.kind !== 'whole') return undefined;
-  const { dnsNames } = certificates.nodes.content;
-  const subject = `the certificate in Secret ${tls.nodesSecret}`;
-  if (tls.peerName !== undefined)
-    return dnsNames.includes(tls.peerName)
-      ? undefined
-      : `${subject} to cover ${tls.peerName}, as spec.region.peerHost requires`;
-  // A certificate may list the pods instead of the wildcard.
-  const [pods = ''] = tls.dnsNames;
-  return dnsNames.some((name) => name.replace(/^[^.]+/, '*') === pods) ? undefined : `${subject} to cover ${pods}`;
+    : undefined;
 }
 
 /**

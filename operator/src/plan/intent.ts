@@ -48,6 +48,8 @@ export interface Intent {
   readonly releaseRejection?: string | undefined;
   /** The arguments with which pods restore their volume; undefined if the cluster starts empty. */
   readonly rebuildArguments?: readonly string[] | undefined;
+  /** The clusters that the restore may replace, separated by commas. */
+  readonly discard?: string | undefined;
   readonly volumeBytes: number;
   /** The class to which existing volumes must move; undefined if the spec names none. */
   readonly storageClass?: string | undefined;

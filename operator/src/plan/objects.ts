@@ -2,7 +2,6 @@
 // Plans the writes to a cluster's Kubernetes objects. They form three groups, because only the rejection of an object
 // that pods need may block changes to pods (K-I14).
 import { objectNames } from '../desired/names.ts';
-import { peerNameProblem } from './certificate-renewal.ts';
 import type { Intent } from './intent.ts';
 import type { Observed } from './observed.ts';
 import type { PlanPart, Step } from './step.ts';
@@ -11,11 +10,8 @@ type Group = 'pods' | 'budget' | 'other';
 
 /** Applies the StatefulSet and the objects without which its pods cannot start. */
 export function planPodObjects(observed: Observed, intent: Intent): PlanPart {
-  // An evicted pod would return with the new template, although its peers would reject its certificate.
-  const isRejected =
-    (intent.templateRejection ?? (observed.statefulSet && peerNameProblem(observed, intent))) !== undefined;
   const allowed = outdatedIn('pods', observed, intent).filter(
-    (object) => !isRejected || !/^(?:ConfigMap|StatefulSet) /.test(object),
+    (object) => intent.templateRejection === undefined || !/^(?:ConfigMap|StatefulSet) /.test(object),
   );
   return { steps: allowed.map((object) => applyStep(object, observed, intent)) };
 }

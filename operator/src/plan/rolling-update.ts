@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { shardName } from '@shortlink/common/shard-name.ts';
-import { peerNameProblem, planMutualTrust } from './certificate-renewal.ts';
+import { planMutualTrust } from './certificate-renewal.ts';
 import { isDispensable, isDown, readinessOf, restartProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { hasLeft, nodeOf, ordinalOf, podOf } from './nodes-of-pods.ts';
@@ -35,13 +35,6 @@ export function planRollingUpdate(observed: Observed, intent: Intent): PlanPart 
     ? (planMutualTrust(observed, intent) ?? awaitStoreCheck(observed, intent, first))
     : undefined;
   if (held !== undefined) return held;
-  const missingName = peerNameProblem(observed, intent);
-  if (missingName !== undefined)
-    return {
-      steps: [],
-      waitingFor: `${missingName}, before pod ${first.name} is replaced`,
-      rejections: [`no pod is replaced, because peers would reject it: reissue ${missingName}`],
-    };
   const problemOf = (pod: PodState): string | undefined =>
     isReplaceableBrokenPod(observed, intent, pod) ? undefined : restartProblem(observed, intent, pod.ordinal);
   const problem = problemOf(first);

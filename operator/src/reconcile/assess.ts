@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Random } from '@shortlink/common/random.ts';
+import { replicasOf } from '../crd/replicas.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../crd/shortlink-cluster.gen.ts';
 import { clusterInputOf } from '../desired/cluster-input-of.ts';
 import type { ClusterInput } from '../desired/cluster-input.ts';
 import { claimMetadata } from '../desired/declared-metadata.ts';
 import { declaredAnnotation } from '../desired/names.ts';
-import { rebuildArguments } from '../desired/pod-template.ts';
+import { discardedClusters, rebuildArguments } from '../desired/pod-template.ts';
 import { evictionPolicy } from '../plan/eviction-policy.ts';
 import { makePlan } from '../plan/make-plan.ts';
 import type { CertificatesState, Observed } from '../plan/observed.ts';
@@ -13,6 +14,7 @@ import type { Plan } from '../plan/step.ts';
 import { keptClass } from '../plan/target-class.ts';
 import type { UploadReport } from '../ports/cluster-api.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
+import { certificateRejection, nextApiUrl } from './certificates/certificate-names.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
 import { desiredState } from './desired-state.ts';
 import type { DesiredState } from './desired-state.ts';
@@ -85,7 +87,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     zoneLabel: spec.scheduling.zoneLabel,
     nowMs,
   });
-  const evictions = formed ? evictionPolicy(found, { name: metadata.name, replicas: spec.replicas }) : undefined;
+  const evictions = formed ? evictionPolicy(found, { name: metadata.name, replicas: replicasOf(cluster) }) : undefined;
   const evidence = { ...found, statefulSet: cached.statefulSet, responses: view.responses, uploads: input.uploads };
   const { detachedUrl } = decideStore(cluster, evidence);
   const detaches = detachedUrl !== undefined;
@@ -118,21 +120,24 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
   // A detached store that has proved to be used returns only once the change is reverted.
   const lacksStore = wrongStore !== undefined && found.pods.some(({ objectStoreUrl }) => objectStoreUrl === undefined);
   const due = lacksStore ? undefined : dueUpload(effective, nowMs);
+  const apiURL = nextApiUrl(cluster, wanted, certificates);
+  const wrongCertificate = certificateRejection(cluster, input.secrets.tls, certificates, apiURL);
   const settled = {
     initialNodeCount,
     templateHash,
     usesPreviousTemplate: rollout.usesPrevious,
     detachesStore: detaches,
     uncheckedStore: uncheckedStore(effective, objectStore),
-    templateRejection: (detaches ? undefined : wrongStore) ?? wrongRelease,
+    templateRejection: [detaches ? undefined : wrongStore, wrongRelease, wrongCertificate].find(Boolean),
     releaseRejection: unsupported?.rejection,
     rebuildArguments: rebuildArguments(wanted.input),
+    discard: discardedClusters(wanted.input),
     keptClass: keptClass(found),
     claimDeclaration: claimMetadata(wanted.input).annotations?.[declaredAnnotation],
     uploadReason: due?.because,
     tls: input.secrets.tls,
   };
-  const records = { objectStore, apiURL: wanted.apiUrl, ...(record !== undefined && { workingTemplate: record }) };
+  const records = { objectStore, apiURL, ...(record !== undefined && { workingTemplate: record }) };
   return { image, wanted, patches, observed, due, records, plan: makePlan(observed, intentOf(cluster, settled)) };
 }
 

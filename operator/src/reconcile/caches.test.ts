@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
+import { pods } from './kube/watched.ts';
 import { Scene } from './testing/scene.ts';
 
 const mib = 2 ** 20;
@@ -28,4 +29,21 @@ describe('spec.caches', () => {
     expect(await cachesAfter(undefined)).toEqual(swapped);
     expect(await cachesAfter([])).toEqual([]);
   });
+});
+
+it('tells the nodes what the spec declares, without replacing them', { tags: ['integration'] }, async () => {
+  const scene = new Scene();
+  const declared = async (spec: Parameters<Scene['want']>[0]) => {
+    await scene.want(spec);
+    await scene.settle();
+    return scene.double.core
+      .list(pods)
+      .map(({ metadata }) => metadata.annotations?.['shortlink.dev/declared-settings']);
+  };
+  await declared({});
+  const uids = scene.uids(pods);
+  const domains = [{ name: 'a.example', site: {} }, { name: 'b.example' }];
+  expect(await declared({ caches: [], domains })).toEqual(Array(3).fill('caches site:a.example'));
+  expect(await declared({ caches: undefined, domains: undefined })).toEqual(Array(3).fill(''));
+  expect(scene.uids(pods)).toEqual(uids);
 });

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares a cluster's existing objects with the desired ones, to find those that are outdated or no longer needed.
 import type { Random } from '@shortlink/common/random.ts';
+import { replicasOf } from '../crd/replicas.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import { issuedCertificate } from '../desired/certificate-secrets.ts';
 import type { ClusterInput, Facts } from '../desired/cluster-input.ts';
 import { adminTokenSecret, settledInitialReplicas } from '../desired/configuration.ts';
 import { desiredObjects } from '../desired/desired-objects.ts';
 import type { DesiredObject } from '../desired/desired-objects.ts';
-import { apiUrl, objectNames, podHashAnnotation } from '../desired/names.ts';
+import { objectNames, podHashAnnotation, servesApiLabel } from '../desired/names.ts';
 import { initialNodeCount } from '../desired/node-options.ts';
 import { podHash } from '../desired/pod-hash.ts';
 import { rolloutConfigKey } from '../desired/pod-volumes.ts';
@@ -31,7 +32,7 @@ export interface DesiredState {
   readonly outdated: readonly string[];
   readonly stray: Observed['strayObjects'];
   readonly templateHash: string;
-  readonly apiUrl: string;
+  readonly apiPorts: ReturnType<typeof publishedApiPorts>;
   /** Number of initial nodes; undefined once the cluster has formed. */
   readonly initialNodeCount: number | undefined;
   readonly statefulSet: (replicas: number) => DesiredObject;
@@ -74,12 +75,13 @@ export function desiredState({
   });
   const templateHash = podHash(input.pod);
   const facts: Facts = {
-    replicas: set?.spec?.replicas ?? cluster.spec.replicas,
-    initialReplicas: settledInitialReplicas(config) ?? cluster.spec.replicas,
+    replicas: set?.spec?.replicas ?? replicasOf(cluster),
+    initialReplicas: settledInitialReplicas(config) ?? replicasOf(cluster),
     ...health,
     frozenConfig: unsupported && config?.data?.['node.yaml'],
     retainedConfigs: retainedConfigs(config, cached.pods, templateHash),
     externalApiPorts: externalPorts(api),
+    hasUnlabelledPod: cached.pods.some(({ metadata }) => metadata.labels?.[servesApiLabel] === undefined),
     servesPodMonitors: caches.absence(resources.podMonitor) === undefined,
     claimTemplate: claimTemplateOf(set),
   };
@@ -109,7 +111,7 @@ export function desiredState({
     createOnly: new Set(secret.map(nameOf)),
     outdated: [...missing, ...changed],
     stray,
-    apiUrl: apiUrl(input, publishedApiPorts(input, facts).hasTls),
+    apiPorts: publishedApiPorts(input, facts),
     templateHash,
     initialNodeCount: facts.formed ? undefined : initialNodeCount(input, facts),
     statefulSet: (replicas) => statefulSetOf(input, { ...facts, replicas }),

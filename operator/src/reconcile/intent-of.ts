@@ -3,6 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { nodeOptionValues } from '../crd/node-option-values.ts';
 import { nodeOptions, optionReleases } from '../crd/node-options.ts';
 import { quantityBytes } from '../crd/quantity.ts';
+import { replicasOf } from '../crd/replicas.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { Intent, NewerField } from '../plan/intent.ts';
 
@@ -18,6 +19,7 @@ export function intentOf(
     | 'uncheckedStore'
     | 'templateRejection'
     | 'rebuildArguments'
+    | 'discard'
     | 'claimDeclaration'
     | 'keptClass'
     | 'releaseRejection'
@@ -28,7 +30,7 @@ export function intentOf(
   const { metadata, spec } = cluster;
   return {
     name: metadata.name,
-    replicas: spec.replicas,
+    replicas: replicasOf(cluster),
     volumeBytes: defined(quantityBytes(spec.storage.size), 'the volume size, which the schema has validated'),
     storageClass: spec.storage.storageClassName,
     hasObjectStore: spec.objectStore !== undefined,

@@ -4,7 +4,12 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { Metadata } from '../desired/cluster-input.ts';
 import { claimMetadata, declarationPatch, declaredMetadata, podMetadata } from '../desired/declared-metadata.ts';
-import { keptByArgoCd, objectStoreAnnotation, targetClassAnnotation } from '../desired/names.ts';
+import {
+  declaredSettingsAnnotation,
+  keptByArgoCd,
+  objectStoreAnnotation,
+  targetClassAnnotation,
+} from '../desired/names.ts';
 import { resources } from '../desired/resources.ts';
 import type { Observed } from '../plan/observed.ts';
 import { unrecordedClass } from '../plan/target-class.ts';
@@ -12,10 +17,10 @@ import type { KubeObject, MetadataPatch, ObjectKey, Resource } from '../ports/ku
 import { keyOfObject } from '../ports/resource-key.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
 import { isOurs } from './certificates/secret-states.ts';
-import { imageRecord } from './default-image.ts';
 import type { DesiredState } from './desired-state.ts';
 import type { CachedObjects } from './kube/caches.ts';
 import { claims, pods } from './kube/watched.ts';
+import { imageRecord } from './recorded-defaults.ts';
 
 export interface PendingPatch {
   readonly resource: Resource;
@@ -53,11 +58,20 @@ export function metadataPatches(
     resource: pods,
     object: named(cached.pods, name),
     declared: podMetadata(input),
+    own: { [declaredSettingsAnnotation]: declaredSettings(cluster) },
   }));
   const patches = [...secretTargets(cluster, secrets, image), ...ofClaims, ...ofPods].flatMap(
     (one) => patchOf(one) ?? [],
   );
   return new Map(patches.map((one) => [`${one.resource.kind} ${one.key.name}`, one]));
+}
+
+/** Lists what the operator would revert, apart from the links, keys and domains that the nodes know to be managed. */
+function declaredSettings({ spec: { caches, regions, domains = [] } }: ShortLinkCluster): string {
+  const sites = domains.filter(({ site }) => site !== undefined).map(({ name }) => `site:${name}`);
+  return [...(caches === undefined ? [] : ['caches']), ...(regions === undefined ? [] : ['regions']), ...sites].join(
+    ' ',
+  );
 }
 
 /** Includes only the Secrets that the operator generates (K-I12). */
@@ -89,7 +103,7 @@ function patchOf({ resource, object, declared, own = {}, formerOwner }: Target):
   const declaration = declarationPatch(object.metadata, declared);
   const owners = ownerReferences.filter(({ uid }) => uid !== formerOwner);
   const losesOwner = owners.length < ownerReferences.length;
-  const hasOwn = Object.entries(own).every(([name, value]) => annotations?.[name] === value);
+  const hasOwn = Object.entries(own).every(([name, value]) => (annotations?.[name] ?? '') === value);
   if (declaration === undefined && hasOwn && !losesOwner) return undefined;
   const patch = {
     resourceVersion: defined(resourceVersion, 'the version of an object that was read'),

@@ -4,6 +4,7 @@
 // ROLLBACK_SEEDS=A..B runs other seeds.
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
+import { replicasOf } from '../crd/replicas.ts';
 import type { Fields } from '../crd/schema.ts';
 import { resources } from '../desired/resources.ts';
 import { secretText } from './certificates/secret-states.ts';
@@ -43,9 +44,10 @@ async function checkOmission(group: string, way: Way, seed: number): Promise<voi
     const withdrawn = firstTokens.filter((token) => !tokensOf(world).includes(token));
     const before = { claims: scene.uids(claims), classes: classesOf(world) };
 
-    const { replicas, storage, objectStore } = (await scene.cluster()).spec;
+    const { storage, objectStore } = (await scene.cluster()).spec;
+    const replicas = replicasOf(await scene.cluster());
     const omitted = Object.fromEntries(Object.keys(change).map((name) => [name, undefined]));
-    const minimal: Fields = { ...omitted, replicas, storage: { size: storage.size } };
+    const minimal: Fields = { ...omitted, storage: { size: storage.size } };
     const history = `${JSON.stringify(change)} was ${way}`;
     if (way === 'omitted from a reinstall') await world.recreate(minimal);
     // The API server names the cause of its rejection.
@@ -75,7 +77,7 @@ async function checkOmission(group: string, way: Way, seed: number): Promise<voi
 
 const withWays = <T extends readonly unknown[]>(rest: T) => ways.map((way) => [way, ...rest] as const);
 
-it.for(['storage.*', 'apiTokens.*', 'objectStore.*'].flatMap((group) => withWays([group] as const)))(
+it.for(['replicas', 'storage.*', 'apiTokens.*', 'objectStore.*'].flatMap((group) => withWays([group] as const)))(
   'nothing is lost if these fields are %s: spec.%s',
   { tags: ['integration'] },
   async ([way, group]) => checkOmission(group, way, 0),

@@ -18,12 +18,11 @@ import type { ReconcileResult } from '../runtime/controller/controller.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
 import type { Expectations } from '../runtime/writes/expectations.ts';
 import type { Actor, ActionContext } from './actor.ts';
+import type { ApiPods } from './api-pods.ts';
 import { assess } from './assess.ts';
 import { certificatesState, forgetUnusable, readSecrets } from './certificates/read-secrets.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
 import { secretText, SecretStates } from './certificates/secret-states.ts';
-import { withDefaults } from './default-image.ts';
-import type { ImageDefaults } from './default-image.ts';
 import type { Epochs } from './epochs.ts';
 import type { CachedReads } from './kube/cached-reads.ts';
 import type { Caches } from './kube/caches.ts';
@@ -36,6 +35,8 @@ import { viewCluster } from './observe/view-cluster.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { WarningReader } from './observe/warnings.ts';
 import type { PodRetries } from './pod-retries.ts';
+import { withDefaults } from './recorded-defaults.ts';
+import type { ImageDefaults } from './recorded-defaults.ts';
 import { runBackupSchedule } from './schedules/backup-schedule.ts';
 import { newBackupEvents } from './status/backup-status.ts';
 import { conditionsAfterFailure } from './status/conditions.ts';
@@ -69,6 +70,7 @@ export interface ReconcilerOptions extends ImageDefaults {
   readonly cachedReads: CachedReads;
   readonly warnings: WarningReader;
   readonly podRetries: PodRetries;
+  readonly apiPods: ApiPods;
   readonly pki: Pki;
   readonly actor: Actor;
   readonly applier: Applier;
@@ -139,7 +141,7 @@ export class Reconciler {
     );
     const certificates = certificatesState(stored, secrets, this.#secrets);
     const isUsable = certificates?.nodes.kind === 'whole';
-    const pinned = withDefaults(stored, [...cached.claims, secrets.authority], this.#options);
+    const pinned = withDefaults(stored, { ...cached, authority: secrets.authority }, this.#options);
     const cluster = isUsable ? withAuthorities(pinned, secrets, this.#options.pki) : pinned;
     forgetUnusable(cluster, secrets, certificates, cachedReads);
     const clusterApi = clusterApiOf(cluster);
@@ -163,6 +165,7 @@ export class Reconciler {
       control: plan.steps.length === 0 ? undefined : await this.#takeControl(cluster, clusterApi, view, signal),
     };
     const done = await this.#executeFirst(cluster, plan, context, signal);
+    await this.#options.apiPods.update(cluster, cached.pods, observed, signal);
     if (!cluster.spec.paused) {
       await this.#options.podRetries.after(cached.statefulSet, observed.rejectedPods, signal);
       await setTestImage(applier, { key: context.key, pod: cached.testPod, nodes: cached.pods }, signal);

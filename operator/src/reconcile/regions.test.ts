@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from 'vitest';
+import { replicasOf } from '../crd/replicas.ts';
 import { conditionOf, secondRegion, TwoRegions } from './testing/two-regions.ts';
 
 const slow = { tags: ['slow'] };
@@ -38,7 +39,7 @@ describe('one operator in each region (K-I15)', () => {
         { name: 'eu', role: 'Home', nodes: 3, aliveNodes: 3, shards: 3 },
         { name: 'us', role: 'Reader', nodes: 2, aliveNodes: 2, shards: 0 },
       ]);
-      expect(cluster.status?.nodes).toHaveLength(cluster.spec.replicas);
+      expect(cluster.status?.nodes).toHaveLength(replicasOf(cluster));
       for (const type of ['Ready', 'RegionsHealthy', 'SizeAdvised'])
         expect(conditionOf(cluster, type)?.status).toBe('True');
       expect(conditionOf(cluster, 'Degraded')?.status).toBe('False');

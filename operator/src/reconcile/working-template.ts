@@ -2,6 +2,7 @@
 // Records the input of the last pod template that was rolled out completely. The status holds it, because the
 // StatefulSet is recreated when the storage changes, and write access to a ConfigMap must not allow creating pods.
 import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { replicasOf } from '../crd/replicas.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { ClusterInput, Facts, TemplateInput } from '../desired/cluster-input.ts';
 import { podHash } from '../desired/pod-hash.ts';
@@ -32,7 +33,7 @@ export function workingTemplate(
   const { pod } = input;
   const wanted = podHash(pod);
   // The pod of a removed node is neither updated nor ready.
-  const leaving = { name: input.name, replicas: spec.replicas, drainedPods: spec.drainedNodes };
+  const leaving = { name: input.name, replicas: replicasOf({ spec, status }), drainedPods: spec.drainedNodes };
   const members = found.pods.filter(({ ordinal }) => !hasLeft(found, leaving, ordinal));
   const missingPods = (found.statefulSet?.replicas ?? 0) - found.pods.length;
   const isRolledOut =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resolves a node argument to its pod and cluster.
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { replicasOf } from '../../crd/replicas.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { podName } from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
@@ -27,12 +28,12 @@ export async function clusterOfNode(session: Session, text: string, signal: Abor
  * @throws CliError if the cluster has no such node
  */
 export function podNamed(cluster: ShortLinkCluster, text: string): string {
-  const { metadata, spec, status } = cluster;
+  const { metadata, status } = cluster;
   const byId = status?.nodes?.find(({ id }) => id === text)?.pod;
   const name = byId ?? (/^\d{1,6}$/.test(text) ? podName(metadata.name, Number(text)) : text);
   const ordinal = ordinalOf(metadata.name, name);
   const isThere = status?.nodes?.some(({ pod }) => pod === name) === true;
-  if (ordinal !== undefined && (isThere || ordinal < spec.replicas)) return name;
+  if (ordinal !== undefined && (isThere || ordinal < replicasOf(cluster))) return name;
   const known = (status?.nodes ?? []).flatMap(({ pod }) => pod ?? []);
   const hint = known.length === 0 ? 'run kubectl shortlink status to list nodes' : `its nodes are ${known.join(', ')}`;
   throw new CliError('notFound', `${metadata.name} has no node ${text}; ${hint}`);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { replicasOf } from '../../crd/replicas.ts';
 import type { ConditionsItemStatus, NodesItemStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { nodeContainer } from '../../desired/names.ts';
 import { isTrue } from '../../reconcile/kube/kube-views.ts';
@@ -18,7 +19,7 @@ const informational = ['Progressing', 'Reconciling', 'Scaling', 'Upgrading', 'St
 
 /** Summarizes a cluster from the status that the operator wrote and the current state of its pods. */
 export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[] | undefined) {
-  const { metadata, spec, status = {} } = cluster;
+  const { metadata, status = {} } = cluster;
   const { conditions = [], nodes = [], shards = [] } = status;
   return {
     namespace: metadata.namespace ?? '',
@@ -29,7 +30,7 @@ export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[]
     isCurrent: status.observedGeneration === metadata.generation,
     /** Filled in by the `status` command, which also checks whether an operator is running. */
     operatorSilentSince: null as string | null,
-    replicas: { wanted: spec.replicas, ready: readyCount(cluster, pods) },
+    replicas: { wanted: replicasOf(cluster), ready: readyCount(cluster, pods) },
     image: status.image ?? null,
     version: status.version ?? null,
     clusterID: status.clusterID ?? null,

@@ -327,6 +327,7 @@ spec:
         app.kubernetes.io/name: shortlink
         app.kubernetes.io/instance: links
         app.kubernetes.io/managed-by: shortlink-operator
+        shortlink.dev/serves-api: 'true'
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
@@ -391,6 +392,8 @@ spec:
               value: $(POD_NAME).links-nodes.web.svc:8085
             - name: SHORTLINK_GRPC_ADVERTISE
               value: $(POD_NAME).links-nodes.web.svc:8086
+            - name: SHORTLINK_NODE_DECLARED_FILE
+              value: /etc/shortlink/pod/declared
           resources:
             requests:
               cpu: 250m
@@ -500,6 +503,9 @@ spec:
               - path: fenced
                 fieldRef:
                   fieldPath: metadata.annotations['shortlink.dev/fenced']
+              - path: declared
+                fieldRef:
+                  fieldPath: metadata.annotations['shortlink.dev/declared-settings']
         - name: tokens
           secret:
             secretName: links-admin-token

@@ -268,6 +268,7 @@ spec:
         app.kubernetes.io/name: shortlink
         app.kubernetes.io/instance: links
         app.kubernetes.io/managed-by: shortlink-operator
+        shortlink.dev/serves-api: 'true'
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
@@ -316,6 +317,8 @@ spec:
               value: 0.0.0.0:8084
             - name: SHORTLINK_PEER_ALLOW_PLAINTEXT
               value: 'true'
+            - name: SHORTLINK_NODE_DECLARED_FILE
+              value: /etc/shortlink/pod/declared
           resources:
             requests:
               cpu: 250m
@@ -422,6 +425,9 @@ spec:
               - path: fenced
                 fieldRef:
                   fieldPath: metadata.annotations['shortlink.dev/fenced']
+              - path: declared
+                fieldRef:
+                  fieldPath: metadata.annotations['shortlink.dev/declared-settings']
         - name: tokens
           secret:
             secretName: links-admin-token

@@ -327,6 +327,7 @@ spec:
         app.kubernetes.io/name: shortlink
         app.kubernetes.io/instance: links
         app.kubernetes.io/managed-by: shortlink-operator
+        shortlink.dev/serves-api: 'true'
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
@@ -385,6 +386,8 @@ spec:
               value: /etc/shortlink/tls/tls.crt
             - name: SHORTLINK_TLS_API_KEY_FILE
               value: /etc/shortlink/tls/tls.key
+            - name: SHORTLINK_NODE_DECLARED_FILE
+              value: /etc/shortlink/pod/declared
           resources:
             requests:
               cpu: 250m
@@ -503,6 +506,9 @@ spec:
               - path: fenced
                 fieldRef:
                   fieldPath: metadata.annotations['shortlink.dev/fenced']
+              - path: declared
+                fieldRef:
+                  fieldPath: metadata.annotations['shortlink.dev/declared-settings']
         - name: tokens
           secret:
             secretName: links-admin-token

@@ -10,6 +10,7 @@ import type { SecretObject } from '../kube/kube-views.ts';
 import { clusters, pods } from '../kube/watched.ts';
 import { secretOf, shareAuthorities } from '../testing/given-certificates.ts';
 import { Scene } from '../testing/scene.ts';
+import { apiUrlOf } from './certificate-names.ts';
 
 const never = new AbortController().signal;
 const namespace = 'default';
@@ -242,15 +243,41 @@ describe('user-provided certificates', () => {
     });
   });
 
-  it('the certificate must name the API Service if applications get keys', async () => {
+  const keyResources = { namespaces: [{ name: 'web', roles: ['member'] }] };
+  const podNames = '*.links-nodes.default.svc';
+  const apiName = 'links-api.default.svc';
+
+  it.each([
+    [apiName, { keyResources }],
+    ['*.eu.example.com', { region: { name: 'eu', peerHost: '{pod}.eu.example.com' } }],
+  ])('no pod starts while the certificate lacks %s, which this spec needs: %j', async (name, spec) => {
     const scene = new Scene();
     await scene.kubectl.create(resources.secret, secretOf(scene, 'mine'), never);
-    await scene.want({ tls, keyResources: { namespaces: [{ name: 'web', roles: ['member'] }] } });
-    await scene.settle();
-    expect((await scene.cluster()).status?.conditions?.find(({ type }) => type === 'CertificatesValid')).toMatchObject({
-      reason: 'NamesMissing',
-      message: expect.stringContaining('links-api.default.svc'),
+    await scene.want({ tls, ...spec });
+    await scene.rounds(10);
+    expect(await seen(scene)).toMatchObject({ reason: 'NamesMissing', isStarted: false });
+    expect((await scene.cluster()).status?.conditions?.find(({ type }) => type === 'Stalled')).toMatchObject({
+      reason: 'Refused',
+      message: expect.stringContaining(name),
     });
+  });
+
+  it('applications of release 0.10 keep plain text until the certificate names the Service, and never return to it', async () => {
+    const scene = new Scene();
+    const urlWith = async (...names: readonly string[]): Promise<string | undefined> => {
+      const options = { fieldManager: 'kubectl', force: true };
+      await scene.kubectl.apply(resources.secret, secretOf(scene, 'mine', names), options, never);
+      await scene.rounds(70);
+      return (await scene.cluster()).status?.apiURL;
+    };
+    await scene.want({ tls });
+    await urlWith(podNames);
+    await scene.want({ keyResources });
+    await scene.forgetStatus('apiURL');
+    expect(apiUrlOf(await scene.cluster())).toBe(`http://${apiName}`);
+    expect(await urlWith(podNames)).toBe(`http://${apiName}`);
+    expect(await urlWith(podNames, apiName)).toBe(`https://${apiName}`);
+    expect(await urlWith(podNames)).toBe(`https://${apiName}`);
   });
 
   it.each([

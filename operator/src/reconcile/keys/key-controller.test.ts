@@ -70,7 +70,7 @@ describe('the Secret', () => {
   const metadata = { namespace: 'web', name: 'shop' };
 
   it.each([
-    [{ tls: { mode: 'Secret', secretRef: { name: 'own' } } }, {}],
+    [{ tls: { mode: 'Secret', secretRef: { name: 'own' } } }, { apiURL: 'https://links-api.platform.svc' }],
     [{ services: { api: { type: 'LoadBalancer' } } }, { apiURL: 'https://links-api.platform.svc' }],
   ])('has an HTTPS address if the cluster has the spec %j', async (spec, status) => {
     await rig.allow(roles, spec, status);
@@ -116,9 +116,17 @@ describe('the Secret', () => {
     expect(await rig.keyOf(first)).toBeUndefined();
   });
 
-  it('can be renamed, while running pods keep access for the overlap', async () => {
+  it('can be renamed, which revokes the previous token at once', async () => {
     const first = await issue();
     await rig.apply({ secretName: 'renamed' });
+    expect(await rig.keyOf(first)).toBeUndefined();
+    await rig.apply();
+    expect([await rig.keyOf(first), (await rig.validKeys()).length]).toEqual([undefined, 1]);
+  });
+
+  it('can be renamed together with a rotation, so that running pods keep access for the overlap', async () => {
+    const first = await issue();
+    await rig.apply({ secretName: 'renamed', rotation: { counter: 1 } });
     expect((await rig.keyOf(first))?.expiresAtMs).toBe(rig.double.clock.nowMs() + 24 * 60 * minuteMs);
   });
 

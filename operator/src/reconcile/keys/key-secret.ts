@@ -5,9 +5,9 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { ShortLinkAPIKey } from '../../crd/shortlink-api-key.gen.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { declarationPatch, declaredMetadata } from '../../desired/declared-metadata.ts';
-import { apiUrl } from '../../desired/names.ts';
 import { resources } from '../../desired/resources.ts';
 import { keyOfObject } from '../../ports/resource-key.ts';
+import { apiUrlOf } from '../certificates/certificate-names.ts';
 import { secretText } from '../certificates/secret-states.ts';
 import type { SecretObject } from '../kube/kube-views.ts';
 import { ownershipOf } from '../kube/ownership.ts';
@@ -54,6 +54,12 @@ export class KeySecret {
     if (ownership !== 'own') return ownership;
     this.#stored = stored;
     return content;
+  }
+
+  /** Returns the rotation of the token in another Secret of this resource. Undefined if that Secret is gone. */
+  async rotationIn(name: string, signal: AbortSignal): Promise<string | undefined> {
+    const key = { namespace: this.#resource.metadata.namespace, name };
+    return (await this.#access.api.get(resources.secret, key, signal))?.metadata.annotations?.[rotationAnnotation];
   }
 
   /** Checks with a dry run that a new token could be stored. @throws KubeError */
@@ -106,16 +112,6 @@ export class KeySecret {
       },
     };
   }
-}
-
-/** Until the status has the address, an external Service may be one that exists without TLS ports. */
-export function apiUrlOf({
-  metadata: { name, namespace = '' },
-  spec: { tls, services },
-  status,
-}: ShortLinkCluster): string {
-  const hasTls = tls.mode !== 'Disabled' && (tls.api === 'Required' || services.api.type === 'ClusterIP');
-  return status?.apiURL ?? apiUrl({ name, namespace }, hasTls);
 }
 
 /** The annotations change only together with the token. An owner reference may be missing after a restore. */

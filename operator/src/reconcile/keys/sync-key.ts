@@ -56,9 +56,8 @@ export async function syncKey(sync: KeySync, signal: AbortSignal): Promise<KeyOu
 export async function syncCopy(sync: CopySync, key: ManagedKey, signal: AbortSignal): Promise<void> {
   await updateSettings(sync, key, signal);
   const content = await sync.secret.read(signal);
-  const { resource, secret } = sync;
-  if (typeof content === 'string') await retire(sync, key, resource.status?.keyID, signal);
-  else if (content.token === '') await retire(sync, key, keyInUse(resource, secret.name, [key], content), signal);
+  if (typeof content === 'string') await retire(sync, key, sync.resource.status?.keyID, signal);
+  else if (content.token === '') await retire(sync, key, await keyInUse(sync, [key], content, signal), signal);
   else if (key.tokenHash !== sync.sha256(content.token)) await retire(sync, key, content.previousId, signal);
 }
 
@@ -82,7 +81,7 @@ async function storeCurrent(
     await secret.write(content, signal);
     return { id: current.id, previousId: content.previousId };
   }
-  const previousId = current?.id ?? keyInUse(resource, secret.name, existing, content) ?? '';
+  const previousId = current?.id ?? (await keyInUse({ resource, secret }, existing, content, signal)) ?? '';
   // Without this check, every retry of a rejected write would create another key.
   await secret.checkWritable({ rotation, previousId }, signal);
   const { id, token } = await keys.create(creatorOf(resource), settingsOf(resource, role, undefined), signal);
@@ -92,17 +91,20 @@ async function storeCurrent(
 }
 
 /**
- * Returns the key that gets the overlap although the Secret has no valid token: if the spec names another Secret, or the
- * resource has moved to a cluster that lacks its key. Deleting the Secret or changing its token withdraws the key.
+ * Returns the key that gets the overlap although the Secret has no valid token: if a rotation goes into another Secret,
+ * or the resource has moved to a cluster that lacks its key. Deleting or renaming the Secret, or changing its token,
+ * withdraws the key.
  */
-function keyInUse(
-  { status }: ShortLinkAPIKey,
-  secretName: string,
+async function keyInUse(
+  { resource: { spec, status }, secret }: Pick<KeySync, 'resource' | 'secret'>,
   existing: readonly ManagedKey[],
   { token }: SecretContent,
-): string | undefined {
-  const hasMoved = token !== '' && existing.every(({ id }) => id !== status?.keyID);
-  return hasMoved || status?.secretName !== secretName ? status?.keyID : undefined;
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { keyID, secretName = secret.name } = status ?? {};
+  if (secretName === secret.name) return token !== '' && existing.every(({ id }) => id !== keyID) ? keyID : undefined;
+  const rotation = await secret.rotationIn(secretName, signal);
+  return rotation === undefined || rotation === String(spec.rotation.counter) ? undefined : keyID;
 }
 
 /**

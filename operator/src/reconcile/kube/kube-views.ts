@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fields that the operator reads from pods, volume claims and other Kubernetes objects. The server may omit any of
 // them.
+import { staleReadinessPath } from '../../desired/names.ts';
 import type { KubeObject, ObjectMeta } from '../../ports/kube-api.ts';
 
 export interface PodObject extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string;
     readonly volumes?: readonly { readonly name: string; readonly secret?: { readonly secretName?: string } }[];
-    readonly initContainers?: readonly { readonly name: string; readonly args?: readonly string[] }[];
+    readonly initContainers?: readonly {
+      readonly name: string;
+      readonly args?: readonly string[];
+      readonly env?: readonly { readonly name: string; readonly value?: string }[];
+    }[];
     readonly containers?: readonly {
       readonly name: string;
       readonly image?: string;
@@ -94,7 +99,7 @@ export interface ClaimObject extends KubeObject {
 export interface StatefulSetObject extends KubeObject {
   readonly spec?: {
     readonly replicas?: number;
-    readonly template?: { readonly metadata?: Pick<ObjectMeta, 'annotations'> };
+    readonly template?: Pick<PodObject, 'spec'> & { readonly metadata?: Pick<ObjectMeta, 'annotations'> };
     readonly volumeClaimTemplates?: readonly {
       readonly metadata?: ObjectMeta;
       readonly spec?: ClaimObject['spec'];
@@ -118,4 +123,11 @@ export function mountedSecret(pod: PodObject | undefined, volume: 'tokens' | 'tl
 
 export function isTrue(conditions: readonly ConditionView[] | undefined, type: string): boolean {
   return conditions?.some((one) => one.type === type && one.status === 'True') === true;
+}
+
+/** Whether a pod, or a pod template, stays ready while it can serve only stale redirects. */
+export function allowsStale(pod: Pick<PodObject, 'spec'> | undefined): boolean {
+  return (
+    pod?.spec?.containers?.some(({ readinessProbe }) => readinessProbe?.httpGet?.path === staleReadinessPath) === true
+  );
 }

@@ -3,12 +3,12 @@ import { defined } from '@shortlink/common/assert.ts';
 import { quantityBytes } from '../../crd/quantity.ts';
 import {
   declaredAnnotation,
+  discardVariable,
   fenceAnnotation,
   nodeContainer,
   objectStoreAnnotation,
   podHashAnnotation,
   rebuildContainer,
-  staleReadinessPath,
   targetClassAnnotation,
   zoneAnnotation,
 } from '../../desired/names.ts';
@@ -26,7 +26,7 @@ import type {
   StorageClassObject,
   TerminationView,
 } from '../kube/kube-views.ts';
-import { isTrue, mountedSecret } from '../kube/kube-views.ts';
+import { allowsStale, isTrue, mountedSecret } from '../kube/kube-views.ts';
 import { lowMemoryLimit } from './memory-limit.ts';
 import { hasUnusableImage, missingImage } from './missing-image.ts';
 import type { ClusterView } from './view-cluster.ts';
@@ -121,8 +121,7 @@ function podState(
   const report = view.responses.find((response) => response.pod === name)?.report;
   const waitingFor =
     report?.joinProblem === undefined ? report?.waitingFor : `admission to the cluster: ${report.joinProblem.message}`;
-  const servesWithoutQuorum =
-    pod.spec?.containers?.some(({ readinessProbe }) => readinessProbe?.httpGet?.path === staleReadinessPath) === true;
+  const servesWithoutQuorum = allowsStale(pod);
   return {
     ...versionOf(pod),
     name,
@@ -157,9 +156,17 @@ function templateFacts(
   pod: PodObject,
 ): Pick<
   PodState,
-  'templateHash' | 'image' | 'objectStoreUrl' | 'rebuildArguments' | 'tokenSecret' | 'tlsSecret' | 'lowMemoryLimit'
+  | 'templateHash'
+  | 'image'
+  | 'objectStoreUrl'
+  | 'rebuildArguments'
+  | 'discard'
+  | 'tokenSecret'
+  | 'tlsSecret'
+  | 'lowMemoryLimit'
 > {
   const { metadata, spec } = pod;
+  const rebuild = spec?.initContainers?.find(({ name }) => name === rebuildContainer);
   return {
     tokenSecret: mountedSecret(pod, 'tokens'),
     tlsSecret: mountedSecret(pod, 'tls'),
@@ -167,7 +174,8 @@ function templateFacts(
     templateHash: metadata.annotations?.[podHashAnnotation] ?? '',
     image: spec?.containers?.find(({ name }) => name === nodeContainer)?.image,
     objectStoreUrl: metadata.annotations?.[objectStoreAnnotation],
-    rebuildArguments: spec?.initContainers?.find(({ name }) => name === rebuildContainer)?.args,
+    rebuildArguments: rebuild?.args,
+    discard: rebuild?.env?.find(({ name }) => name === discardVariable)?.value,
   };
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import { servesApiLabel } from '../../desired/names.ts';
 import { ClusterError, TokenRejectedError } from '../../ports/cluster-api.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Caches } from '../kube/caches.ts';
@@ -31,7 +32,9 @@ export class ReadyNodes {
     const { namespace = '', name } = cluster.metadata;
     const addresses = this.#caches
       .of({ namespace, name })
-      .pods.filter(({ status }) => isTrue(status?.conditions, 'Ready'))
+      .pods.filter(
+        ({ metadata, status }) => isTrue(status?.conditions, 'Ready') && metadata.labels?.[servesApiLabel] !== 'false',
+      )
       .flatMap((pod) => nodeAddress(pod) ?? [])
       .toSorted();
     for (let attempt = 1, turn = this.#turn; ; attempt++) {

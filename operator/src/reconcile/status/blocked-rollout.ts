@@ -5,6 +5,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { durationMs } from '../../crd/duration.ts';
+import { replicasOf } from '../../crd/replicas.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import { handoverOf } from '../../plan/leaving-nodes.ts';
 import { nodesNamed } from '../../plan/nodes-of-pods.ts';
@@ -115,15 +116,17 @@ function podFailure(cluster: ShortLinkCluster, observed: Observed): string | und
 }
 
 /** Prefers a pod that has not been scheduled, because the others may be waiting for it. */
-function unreadyMember({ spec }: ShortLinkCluster, observed: Observed): PodState | undefined {
+function unreadyMember(cluster: ShortLinkCluster, observed: Observed): PodState | undefined {
   // A draining node is never ready.
   const isDraining = ({ name }: PodState): boolean => {
     const nodes = nodesNamed(observed, name);
     return nodes.length > 0 && nodes.every((node) => node.isDraining);
   };
   const unready = observed.pods
-    .filter(({ name, ordinal }) => ordinal < spec.replicas && !spec.drainedNodes.includes(name))
+    .filter(({ name, ordinal }) => ordinal < replicasOf(cluster) && !cluster.spec.drainedNodes.includes(name))
     .filter((pod) => !pod.isReady && !pod.isFenced && !isDraining(pod))
+    // Such a pod counts as unready only because the operator cannot ask it about its quorum.
+    .filter((pod) => pod.isProbeReady !== true || pod.rejectsToken !== true)
     .toSorted((a, b) => a.ordinal - b.ordinal);
   return unready.find(({ kubeNode }) => kubeNode === undefined) ?? unready[0];
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { MetricTable } from '@shortlink/common/metric-table.ts';
+import { replicasOf } from '../../crd/replicas.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import type { MetricsSink } from '../../ports/metrics.ts';
 
@@ -80,7 +81,11 @@ function publishCluster(metrics: ClusterMetrics, { metadata, spec, status = {} }
   for (const { type, status: value } of status.conditions ?? [])
     metrics.set('shortlink_operator_cluster_condition', conditionValues[value], { ...labels, type });
   metrics.set('shortlink_operator_cluster_tls_enabled', Number(spec.tls.mode !== 'Disabled'), labels);
-  const pods = { wanted: spec.replicas, present: status.replicas ?? 0, ready: status.readyReplicas ?? 0 };
+  const pods = {
+    wanted: replicasOf({ spec, status }),
+    present: status.replicas ?? 0,
+    ready: status.readyReplicas ?? 0,
+  };
   for (const kind of ['wanted', 'present', 'ready'] as const)
     metrics.set('shortlink_operator_cluster_pods', pods[kind], { ...labels, pods: kind });
   const states = (status.nodes ?? []).map(({ state }) => nodeStates.find((known) => known === state) ?? 'UNKNOWN');

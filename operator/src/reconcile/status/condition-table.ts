@@ -10,7 +10,7 @@ const quorumLost = [
 
 const paused = unknown(
   '`spec.paused` is true: reconciliation is paused.',
-  'Set it to false when you are done: [pause](../operations/manual-changes.md#pause-reconciliation).',
+  'Set it to false when you are done: [pause](../operations/kubernetes.md#pause-reconciliation).',
 );
 
 /**
@@ -79,7 +79,7 @@ export const conditionTable = {
       ),
       Refused: on(
         'The operator rejected a spec change that would reduce redundancy or cannot succeed, did not delete a volume that may belong to another cluster, or found pods of a release that it does not support. Unrelated work continues.',
-        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [unsupported releases](../operations/kubernetes.md#nodes-of-an-unsupported-release), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/restore-kubernetes.md#volumes-from-another-cluster).',
+        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [unsupported releases](../operations/upgrade.md#upgrade-from-an-earlier-release), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/restore-kubernetes.md#volumes-from-another-cluster).',
       ),
       OtherCluster: on(
         'The pods belong to different clusters, for example after a restore that left old volumes in place. The status describes the cluster in which most pods reach a leader.',
@@ -368,7 +368,7 @@ export const conditionTable = {
     reasons: {
       SpecPaused: on(
         '`spec.paused` is true.',
-        'Set it to false when you are done: [pause](../operations/manual-changes.md#pause-reconciliation).',
+        'Set it to false when you are done: [pause](../operations/kubernetes.md#pause-reconciliation).',
       ),
       NotPaused: off('Reconciliation is active.', ''),
     },
@@ -378,7 +378,7 @@ export const conditionTable = {
     reasons: {
       SpecSuspend: on(
         '`spec.suspend` is true.',
-        'Set it to false to [resume the cluster](../operations/manual-changes.md#suspend-a-cluster).',
+        'Set it to false to [resume the cluster](../operations/kubernetes.md#suspend-a-cluster).',
       ),
       NotSuspended: off('The cluster is not suspended.', ''),
     },

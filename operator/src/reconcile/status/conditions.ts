@@ -3,6 +3,7 @@
 import { behindGenerations } from '@shortlink/common/health-states.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { shardName } from '@shortlink/common/shard-name.ts';
+import { replicasOf } from '../../crd/replicas.ts';
 import type {
   ConditionsItemStatus,
   ShortLinkCluster,
@@ -193,7 +194,7 @@ function ready({ cluster, observed }: Situation): Verdict {
       ? verdict(
           'Ready',
           'ServingIsolated',
-          `${count} of ${cluster.spec.replicas} pods are ready, but the first region is unavailable.`,
+          `${count} of ${replicasOf(cluster)} pods are ready, but the first region is unavailable.`,
         )
       : verdict('Ready', 'Isolated', 'The first region is unavailable, so the pods serve only stale redirects.');
   }
@@ -218,7 +219,7 @@ function ready({ cluster, observed }: Situation): Verdict {
   return verdict(
     'Ready',
     'Serving',
-    `${count} of ${cluster.spec.replicas} pods are ready, and every shard has a leader.`,
+    `${count} of ${replicasOf(cluster)} pods are ready, and every shard has a leader.`,
   );
 }
 
@@ -267,7 +268,8 @@ function degradedCause(
   if (regions?.reason === 'Left') return verdict('Degraded', 'Left', regions.message);
   if (regions?.status === 'False' && regions.reason !== 'RegionUnavailable')
     return verdict('Degraded', 'RegionProblem', regions.message);
-  const { replicas, drainedNodes } = cluster.spec;
+  const { drainedNodes } = cluster.spec;
+  const replicas = replicasOf(cluster);
   const members = observed.pods.filter(({ name, ordinal }) => ordinal < replicas && !drainedNodes.includes(name));
   // Check the lowest ordinal first, because that node forms the cluster and the others may be waiting for it.
   const inOrder = members.toSorted((a, b) => a.ordinal - b.ordinal);
@@ -351,8 +353,9 @@ function monitored({ cluster, podMonitorProblem: problem }: Situation): Verdict[
   ];
 }
 
-function sizeAdvised({ cluster: { spec }, observed }: Situation): Verdict {
-  const { replicas, region } = spec;
+function sizeAdvised({ cluster, observed }: Situation): Verdict {
+  const { region } = cluster.spec;
+  const replicas = replicasOf(cluster);
   if (region?.join !== undefined && observed.clusterState?.regions?.homes.includes(region.name) !== true) {
     return replicas > 1
       ? verdict('SizeAdvised', 'ReadReplicas', `${replicas} nodes with read replicas.`)

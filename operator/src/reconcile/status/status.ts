@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import { quantityText } from '../../crd/quantity.ts';
+import { replicasOf } from '../../crd/replicas.ts';
 import type {
   NodesItemStatus,
   PlanStatus,
@@ -53,10 +54,17 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
     image,
     replicas: pods.length,
     readyReplicas,
-    readyPods: `${readyReplicas}/${spec.suspend ? 0 : spec.replicas}`,
+    readyPods: `${readyReplicas}/${spec.suspend ? 0 : replicasOf(cluster)}`,
     volumeSize: volumeSize(observed),
     selector: selectorText(metadata.name),
-    ...pick(before, ['defaultImage', 'defaultImagePullPolicy', 'defaultInvitations', 'caBundle']),
+    ...pick(before, [
+      'defaultImage',
+      'defaultImagePullPolicy',
+      'defaultInvitations',
+      'defaultReplicas',
+      'defaultServeWithoutQuorum',
+      'caBundle',
+    ]),
     ...input.records,
     ...seen,
     ...levelStatus(input),

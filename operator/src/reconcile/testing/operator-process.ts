@@ -18,6 +18,7 @@ import { RecordingLogger, RecordingMetrics } from '../../runtime/testing/recorde
 import { Applier } from '../../runtime/writes/applier.ts';
 import { Expectations } from '../../runtime/writes/expectations.ts';
 import { Actor } from '../actor.ts';
+import { ApiPods } from '../api-pods.ts';
 import { CertificateWriter } from '../certificates/certificate-writer.ts';
 import { Epochs } from '../epochs.ts';
 import { CachedReads } from '../kube/cached-reads.ts';
@@ -81,6 +82,7 @@ export class OperatorProcess {
       cachedReads,
       warnings: new WarningReader(api, clock),
       podRetries: new PodRetries(api, clock),
+      apiPods: new ApiPods(api),
       pki: nodePki,
       actor: new Actor({ api, applier, expectations, cachedReads, certificates }),
       applier,

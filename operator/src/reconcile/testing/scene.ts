@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { ClusterDouble } from '../../../testing/cluster-double.ts';
+import { CoreClient } from '../../../testing/controllers/core-client.ts';
 import { CrashPoints } from '../../../testing/gateway/crash-points.ts';
 import type { CrashPoint } from '../../../testing/gateway/crash-points.ts';
 import { apiKeyKind } from '../../../testing/kinds/custom-kinds.ts';
@@ -69,6 +70,15 @@ export class Scene {
     const found = await this.kubectl.get(clusters, { namespace, name }, never);
     assert(found !== undefined, 'the ShortLinkCluster must exist');
     return found as ShortLinkCluster;
+  }
+
+  /** Removes fields from the status, as if an earlier release had written it. */
+  async forgetStatus(...fields: readonly string[]): Promise<void> {
+    const cluster = await this.cluster();
+    const status = Object.fromEntries(
+      Object.entries(cluster.status ?? {}).filter(([field]) => !fields.includes(field)),
+    );
+    new CoreClient(this.double.core, 'kubectl').updateStatus(clusters, cluster, status);
   }
 
   /** Replaces the operator with a new process, as after a crash. */

@@ -6,6 +6,7 @@ import { loadConfig } from '../../../../node/src/config/load.ts';
 import { SeededRandom } from '../../../testing/seeded-random.ts';
 import { nodeOptionValues } from '../../crd/node-option-values.ts';
 import { readCluster } from '../../crd/read-cluster.ts';
+import { replicasOf } from '../../crd/replicas.ts';
 import { isFields } from '../../crd/schema.ts';
 import type { Fields, Schema } from '../../crd/schema.ts';
 import { mergePod } from '../../desired/merge.ts';
@@ -144,7 +145,7 @@ export async function expectCompletion(world: RollbackScene, change: Fields, ran
   const types = ['Ready', 'Degraded', 'Reconciling', 'Stalled'];
   const active = types.filter((type) => isTrue(status?.conditions, type));
   expect(active, `the conditions after ${history}`).toEqual(['Ready']);
-  expect(world.readyPods(), `the ready pods after ${history}`).toHaveLength(spec.replicas);
+  expect(world.readyPods(), `the ready pods after ${history}`).toHaveLength(replicasOf({ spec, status }));
 }
 
 /** Returns the random numbers of one test. */

@@ -33,7 +33,7 @@ const restoredIp = '10.0.1.0';
  * @param restored the server behind the only pod of a second cluster, `restoredKey`
  */
 export async function startResourceRig(restored?: { readonly port: number }) {
-  const node = await startGrpc();
+  const node = await startGrpc({ declared: () => [] });
   const double = new KubeDouble({ kinds: [clusterKind, shortLinkKind, apiKeyKind] });
   const kubectl = new KubectlForLinks(double);
   const discovery = { isInstalled: true, serves: async () => discovery.isInstalled };
