@@ -31,6 +31,12 @@ export interface Claim extends KubeObject {
   readonly status?: { readonly capacity?: { readonly storage?: string } };
 }
 
+interface EndpointSlice extends KubeObject {
+  readonly endpoints:
+    | readonly { readonly conditions: { readonly ready: boolean }; readonly targetRef: { readonly name: string } }[]
+    | null;
+}
+
 interface StorageClass extends KubeObject {
   readonly allowVolumeExpansion?: boolean;
 }
@@ -50,6 +56,7 @@ export const kinds = {
   claims: namespaced<Claim>('v1', 'PersistentVolumeClaim', 'persistentvolumeclaims'),
   secrets: namespaced<Secret>('v1', 'Secret', 'secrets'),
   services: namespaced<KubeObject>('v1', 'Service', 'services'),
+  endpointSlices: namespaced<EndpointSlice>('discovery.k8s.io/v1', 'EndpointSlice', 'endpointslices'),
   configMaps: namespaced<KubeObject>('v1', 'ConfigMap', 'configmaps'),
   events: namespaced<KubeObject>('events.k8s.io/v1', 'Event', 'events'),
   leases: namespaced<KubeObject>('coordination.k8s.io/v1', 'Lease', 'leases'),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setTimeout as sleep } from 'node:timers/promises';
+import { replicasOf } from '../../../operator/src/crd/replicas.ts';
 import { isFields } from '../../../operator/src/crd/schema.ts';
 import type { ShortLinkCluster } from '../../../operator/src/crd/shortlink-cluster.gen.ts';
 import { clusterLabel, objectNames } from '../../../operator/src/desired/names.ts';
@@ -176,12 +177,13 @@ export function condition(cluster: ShortLinkCluster, type: string) {
 
 export function isConverged({ metadata, spec, status }: ShortLinkCluster): boolean {
   if (status === undefined) return false;
+  const replicas = replicasOf({ spec, status });
   const find = (type: string): string | undefined => status.conditions?.find((one) => one.type === type)?.status;
   return (
     status.observedGeneration === metadata.generation &&
-    status.replicas === spec.replicas &&
-    status.readyReplicas === spec.replicas &&
-    status.nodes?.length === spec.replicas &&
+    status.replicas === replicas &&
+    status.readyReplicas === replicas &&
+    status.nodes?.length === replicas &&
     status.nodes.every(({ state }) => state === 'ALIVE') &&
     status.plan === undefined &&
     find('Ready') === 'True' &&

@@ -12,11 +12,11 @@ const url = 'https://example.com/';
 const watchedMs = 20_000;
 
 scenario(
-  'if two of three volumes are lost, the Service still redirects, and the status reports which volume to keep',
+  'if two of three volumes are lost, the survivor leaves only the API Service, and the status reports which volume to keep',
   { limitMs: 480_000 },
   async (world) => {
     const { namespace, objects } = world;
-    const cluster = await world.cluster({ redirect: { serveWithoutQuorum: true } });
+    const cluster = await world.cluster();
     const service = asTarget(await world.expose(cluster), await cluster.token());
     const visit = async () => follow(service, 'known').catch(() => undefined);
     await eventually('the Service to respond', async () => (await visit())?.status === 404);
@@ -35,6 +35,13 @@ scenario(
     await world.timed('detection of the lost volumes', untilDiagnosed);
     await eventually('a stale redirect', async () => (await visit())?.isStale === true);
     await staysTrueFor(watchedMs, 'the Service redirects', async () => (await visit())?.location === url);
+    const readyIn = async (name: string): Promise<readonly string[]> => {
+      const slices = await objects.list(kinds.endpointSlices, namespace, `kubernetes.io/service-name=${name}`);
+      const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions.ready);
+      return ready.map(({ targetRef }) => targetRef.name);
+    };
+    await expect.poll(async () => readyIn('links-api'), { timeout: 60_000, interval: 1000 }).toEqual([]);
+    expect(await readyIn('links-redirect')).toEqual(['links-0']);
 
     await untilDiagnosed();
     expect(await cluster.condition('Ready')).toMatchObject({ status: 'False', reason: 'QuorumLost' });

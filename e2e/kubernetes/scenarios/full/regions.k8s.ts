@@ -19,8 +19,6 @@ const limitMs = 600_000;
 const tls = { mode: 'Secret', secretRef: { name: 'peers' } };
 const validity = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 90 * 86_400_000 };
 const peerCIDRs = ['10.0.0.0/8'];
-/** With two regions on two cores, a Service takes up to five seconds to stop routing to a deleted pod. */
-const shutdown = { lameDuck: '5s' };
 
 interface Regions {
   readonly first: World;
@@ -137,7 +135,7 @@ async function drop({ other, eu }: Regions, us: TestedCluster): Promise<void> {
 /** Adds the second region again, first with a peer host that has no DNS records and then with the correct one. */
 async function rejoin(regions: Regions): Promise<TestedCluster> {
   const { other } = regions;
-  const us = await requestSecond(regions, { replicas: 2, redirect: { serveWithoutQuorum: true } }, 'typo');
+  const us = await requestSecond(regions, { replicas: 2 }, 'typo');
   await untilReason(us, 'PeersUnreachable', hostOf(other, 'typo', '{pod}'));
   await us.apply({ region: { peerHost: hostOf(other, 'links-us', '{pod}') } });
   await untilReaders(us);
@@ -180,7 +178,7 @@ scenario(
     await world.separateOperators();
     const { spec: objectStore } = await world.objectStoreSpec();
     await other.objectStoreSpec();
-    const eu = await world.cluster({ objectStore, shutdown, shards: { initial: 2 } });
+    const eu = await world.cluster({ objectStore, shards: { initial: 2 } });
     const home = asTarget(await world.expose(eu), await eu.token());
     await using load = await Load.start(home);
     await createLink(home, { code: 'cold', url: 'https://example.com/cold' });
@@ -193,7 +191,8 @@ scenario(
     const regions = { first: world, other, eu, authority, spec: { objectStore, tls } };
     await issue(world, 'links', authority);
     await world.timed('naming the first region', async () => {
-      await eu.apply({ tls, region: { name: 'eu', peerHost: hostOf(world, 'links', '{pod}'), peerCIDRs } });
+      const peerNames = ['links', 'links-us'].map((cluster) => hostOf(other, cluster, '*'));
+      await eu.apply({ tls, region: { name: 'eu', peerHost: hostOf(world, 'links', '{pod}'), peerNames, peerCIDRs } });
       await eu.untilConverged(limitMs);
     });
     await misconfigure(regions);
