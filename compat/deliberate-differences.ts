@@ -255,4 +255,51 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       'http > operations > GET /api/v1/admin/backups:abandoned > request > query cluster > is now required',
     ],
   },
+  {
+    step: 'With `oidc.issuer`, invitations are off by default',
+    interfaces: ['options > node > auth.invitations > default changed from true to none'],
+  },
+  {
+    step: 'The holders of keys are listed as people',
+    interfaces: [
+      'commands > shortlink > user list > --key-holders > was removed',
+      'feature-outputs > user list > users > [] > keyIdsAboveRole > was removed',
+      'http > read schemas > OwnerCandidate > keysOnly > was removed',
+      ...['emailOutdated', 'keyIdsAboveRole', 'keysOnly', 'changedKeys', 'alsoDisabledIds'].map(
+        (field) => `http > read schemas > User > ${field} > was removed`,
+      ),
+    ],
+    histories: [{ pattern: /^\w+: listUsers\(root[^)]*\) users\S*\.keyIdsAboveRole: /, example: 'invite' }],
+  },
+  {
+    step: "A key for an address, `person:…` or `user:ID` has at most its person's access",
+    histories: [
+      {
+        pattern: /^\w+: \w+\(\w+-held-key\S*[^)]*\) /,
+        after: /keyForPerson/,
+        diverges: true,
+        example: 'invite; keyForPerson role=admin',
+      },
+    ],
+  },
+  {
+    step: 'An owner filter must name a team or user that exists or has links',
+    histories: [{ pattern: /^reads: \w+\(root creatorId \S+\) status: 200 → 422$/, example: 'deleteTeam' }],
+  },
+  {
+    step: 'Offboarding no longer follows addresses',
+    histories: [
+      // A first invitation also adopted the ID that exports of release 0.7 have.
+      {
+        pattern: /^\w+: [^(]+\([^)]*\) \S*(?:formerIds|formerCreatorIds|creatorIds)(?:\.length)?: /,
+        example: 'invite',
+      },
+      {
+        pattern: /^(?:disable|deleteUser): /,
+        after: /singleSignOn[^;]* verified=unknown/,
+        diverges: true,
+        example: 'invite; singleSignOn verified=unknown; disable who=ann+',
+      },
+    ],
+  },
 ];

@@ -28,8 +28,8 @@ function rejectionsIn(outcomes: readonly Outcome[]): readonly string[] {
 }
 
 /**
- * Every other history about people runs in a cluster that release 0.7 formed, which gives people other IDs. It starts at
- * the minimum feature level, which is raised at a random step.
+ * Every other history about people runs in an upgraded cluster. It starts at the minimum feature level,
+ * which is raised at a random step.
  */
 async function checkSeed(seed: number): Promise<void> {
   const level = seed % 6 === 1 ? levelOf('0.7.0') : newestLevel;

@@ -11,7 +11,7 @@ import { startIdentityProvider } from './testing/histories/drivers/identity-prov
 import { currentBuild, RealNode, releasedBuild } from './testing/histories/drivers/real-node.ts';
 import { History, linesOf, stepOf } from './testing/histories/history.ts';
 import type { Outcome, Plan } from './testing/histories/history.ts';
-import { regressions } from './testing/histories/past-faults.ts';
+import { formerHistories, regressions } from './testing/histories/past-faults.ts';
 import { fullTierSeeds } from './testing/histories/seeds.ts';
 import { steps } from './testing/histories/steps/all.ts';
 import { isOffered } from './testing/histories/turn.ts';
@@ -35,8 +35,10 @@ async function check(plan: Plan, { skip }: TestContext): Promise<readonly Outcom
 }
 
 const isOldStep = (line: string): boolean => isOffered(defined(steps[stepOf(line)], line), level);
-/** That level cannot retire the hosts of a removed domain. */
-const oldRegressions = regressions.filter((text) => linesOf(text).every(isOldStep) && !text.includes('removeDomain'));
+/** That level cannot retire the hosts of a removed domain, or select a person by a plain address. */
+const oldRegressions = [...formerHistories, ...regressions].filter(
+  (text) => linesOf(text).every(isOldStep) && !/removeDomain|by=address/.test(text),
+);
 
 test.for(oldRegressions)('the guarantees hold before and after an upgrade in: %s', options, async (text, context) => {
   await check(text, context);

@@ -109,7 +109,7 @@ it(
 
     await restart('false');
     expect(await invited?.session()).toMatchObject({ status: 401 });
-    expect(await as(keys.ann).getSession()).toMatchObject({ role: 'contributor' });
+    await expectRevoked(keys.ann);
     const ann = new SignInClient(publicUrl);
     await ann.signIn('ann');
     expect(await ann.session()).toMatchObject({ userId: session?.userId, creatorId: email });
@@ -118,8 +118,8 @@ it(
     await page.goto(`${publicUrl}/console/#/people`);
     await page.getByText('Use a key instead').click();
     await signIn(page, adminToken);
-    await expectText(page, 'until they are revoked: Ann (contributor)');
-    await page.screenshot({ path: '.reports/console/key-above-role.png' });
+    await expectText(page, '1 API key');
+    expect(await as(keys.ann).getSession()).toMatchObject({ role: 'member' });
     const deactivation = await fetch(`${publicUrl}/scim/v2/Users`, {
       method: 'POST',
       headers: { authorization: `Bearer ${adminToken}`, 'content-type': 'application/scim+json' },

@@ -109,6 +109,7 @@ export const routes = {
   getSignInMethods: { method: 'GET', path: '/api/v1/session:methods', hasIdempotencyKey: false },
   listUsers: { method: 'GET', path: '/api/v1/users', hasIdempotencyKey: false },
   getUserNames: { method: 'GET', path: '/api/v1/users:names', hasIdempotencyKey: false },
+  listColleagues: { method: 'GET', path: '/api/v1/users:colleagues', hasIdempotencyKey: false },
   getUser: { method: 'GET', path: '/api/v1/users/{id}', hasIdempotencyKey: false },
   getUserIntegrations: { method: 'GET', path: '/api/v1/users/{id}/integrations', hasIdempotencyKey: false },
   updateUser: { method: 'PATCH', path: '/api/v1/users/{id}', hasIdempotencyKey: false },

@@ -891,7 +891,7 @@ export interface Methods {
     readonly limit?: number | undefined;
     /** The nextCursor of the previous page. */
     readonly cursor?: string | undefined;
-    /** Also lists the API keys whose creator ID is an email address, and the people who have only such a key. */
+    /** Also lists each user’s API keys, probable duplicates and remaining access. */
     readonly addressKeys?: boolean | undefined;
   }, options?: CallOptions) => Promise<UserPage>;
   /** Resolve user IDs to names. Works with any credential except a signed token. */
@@ -899,6 +899,8 @@ export interface Methods {
     /** User IDs, without the prefix `user:`. */
     readonly id?: ReadonlyArray<string> | undefined;
   }, options?: CallOptions) => Promise<UserNames>;
+  /** List the people to whom you can transfer links. Requires the permission to change all links. It does not work with a signed token. */
+  readonly listColleagues: (input?: Record<string, never>, options?: CallOptions) => Promise<Colleagues>;
   /** Get a user. */
   readonly getUser: (input: {
     /** The user ID. */
@@ -909,13 +911,13 @@ export interface Methods {
     /** The user ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<UserIntegrations>;
-  /** Change, disable or enable a user. Disabling rejects new sign-ins, and permanently invalidates the user’s sessions, invitation, personal keys, address keys and signed tokens. Subscriptions close within 5 s. */
+  /** Change, disable or enable a user. Disabling rejects new sign-ins, and permanently invalidates the user’s sessions, keys and signed tokens, and the unused invitations for and from them. Subscriptions close within 5 s. */
   readonly updateUser: (input: {
     /** The user ID. */
     readonly id: string;
     readonly body: Loose<UserChanges>;
   }, options?: CallOptions) => Promise<User>;
-  /** Delete a user. Deletes the profile, sessions and personal keys, and revokes the address keys. Links, webhooks and service keys are kept, and the person can use single sign-on again. */
+  /** Delete a user. Deletes the profile, sessions and personal keys, and revokes the user’s other keys. Links, webhooks and service keys are kept, and the person can use single sign-on again. */
   readonly deleteUser: (input: {
     /** The user ID. */
     readonly id: string;
@@ -1186,11 +1188,13 @@ export interface ApiKey {
   readonly creatorId: string;
   /** Set for a personal key, which has the current role of this user. */
   readonly userId?: string;
-  /** Set for an address key: the user whose offboarding revokes it. */
+  /** Set for a key that was created for this user. It has at most their access, and ends with them. */
   readonly holderId?: string;
-  /** True if the key belongs to no person, even if it is created for an email address or with `person:`. This is permanent. */
+  /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. A key that had a person’s owner ID gets the creator ID `key:ID`. */
   readonly application?: true;
-  readonly status: "active" | "expired" | "revoked";
+  readonly status: "active" | "suspended" | "expired" | "revoked";
+  /** Why the key is suspended, and what restores it. */
+  readonly suspension?: string;
   readonly createdAt: string;
   readonly createdBy: string;
   readonly expiresAt?: string;
@@ -1208,7 +1212,7 @@ export interface ApiKeyChanges {
   readonly expiresAt?: string | null;
   /** Null removes the rate limit. */
   readonly requestsPerMinute?: number | null;
-  /** True if the key belongs to no person, even if it is created for an email address or with `person:`. This is permanent. */
+  /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. A key that had a person’s owner ID gets the creator ID `key:ID`. */
   readonly application?: true;
 }
 
@@ -1402,7 +1406,7 @@ export interface Ban {
   readonly value: string;
   /** The person’s other creator IDs. Like the next fields, only in the response to a ban. */
   readonly alsoBanned?: ReadonlyArray<string>;
-  /** What still has the access that this request withdrew, or the address keys of a person whom it enabled. Absent if there is none. */
+  /** What still has the access that this request withdrew. Absent if there is none. */
   readonly remainingAccess?: ReadonlyArray<RemainingAccess>;
   /** Why an owner may not be the intended one. */
   readonly warnings?: ReadonlyArray<string>;
@@ -1882,6 +1886,19 @@ export interface Cluster {
   readonly health: Health;
 }
 
+export interface Colleagues {
+  readonly users: ReadonlyArray<{
+    /** The user’s links and changes are attributed to `user:ID`. */
+    readonly id: string;
+    readonly name: string;
+    /** Replaces `user:ID` as the owner of links and as a team member, for someone who began with their address. */
+    readonly creatorId?: string;
+    readonly email?: string;
+    /** True if the provider reports that it has not verified `email`. */
+    readonly emailUnverified?: boolean;
+  }>;
+}
+
 export interface CollectOrder {
   /** Only lists what would be deleted. */
   readonly dryRun?: boolean;
@@ -1926,11 +1943,13 @@ export interface CreatedApiKey {
   readonly creatorId: string;
   /** Set for a personal key, which has the current role of this user. */
   readonly userId?: string;
-  /** Set for an address key: the user whose offboarding revokes it. */
+  /** Set for a key that was created for this user. It has at most their access, and ends with them. */
   readonly holderId?: string;
-  /** True if the key belongs to no person, even if it is created for an email address or with `person:`. This is permanent. */
+  /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. A key that had a person’s owner ID gets the creator ID `key:ID`. */
   readonly application?: true;
-  readonly status: "active" | "expired" | "revoked";
+  readonly status: "active" | "suspended" | "expired" | "revoked";
+  /** Why the key is suspended, and what restores it. */
+  readonly suspension?: string;
   readonly createdAt: string;
   readonly createdBy: string;
   readonly expiresAt?: string;
@@ -1950,7 +1969,9 @@ export interface CreatedPersonalKey {
   readonly id: string;
   readonly name: string;
   readonly creatorId: string;
-  readonly status: "active" | "expired" | "revoked";
+  readonly status: "active" | "suspended" | "expired" | "revoked";
+  /** Why the key is suspended, and what restores it. */
+  readonly suspension?: string;
   readonly createdAt: string;
   readonly expiresAt?: string;
   /** Updated about once an hour. */
@@ -2672,7 +2693,7 @@ export interface Invitation {
   readonly adopted?: Holdings;
   /** What the address owns as a creator ID that belongs to no person, or what a deleted person there left. */
   readonly adoptable?: Holdings;
-  /** What a new user did not get, and their probable duplicates; or that the user has lost their address. */
+  /** What a new user did not get, and their probable duplicates. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -3004,7 +3025,7 @@ export type LinkStatus = "active" | "scheduled" | "usedUp" | "disabled" | "block
 
 export interface LinkTransfer {
   readonly code: string;
-  /** The new owner: `user:ID`, `person:ADDRESS`, `team:NAME` or any other creator ID. */
+  /** The new owner: a person’s email address or `user:ID`, `team:NAME`, or any other creator ID. */
   readonly creatorId: string;
   /** Returns 404 unless the link has this owner. */
   readonly ifCreatorId?: string;
@@ -3112,12 +3133,12 @@ export interface NewApiKey {
   readonly role?: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
   /** Individual grants instead of a role, such as `read stream=news.*`. */
   readonly grants?: ReadonlyArray<string>;
-  /** The creator of links made with this key. Defaults to the name. Members with the same creator share links. */
+  /** The creator of links made with this key. Defaults to the name. An email address, `person:…` or `user:ID` must select one person, who then holds the key. */
   readonly creatorId?: string;
   readonly expiresAt?: string | null;
   /** The rate limit of the key on each node. Further requests get 429. */
   readonly requestsPerMinute?: number;
-  /** True if the key belongs to no person, even if it is created for an email address or with `person:`. This is permanent. */
+  /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. A key that had a person’s owner ID gets the creator ID `key:ID`. */
   readonly application?: true;
 }
 
@@ -3272,7 +3293,7 @@ export interface NewUser {
   /** viewer: reads all links. member: manages only its own links. contributor: reads all links and manages its own. editor: manages all links. auditor: reads all links, people, keys and the audit log. admin: full access. */
   readonly role: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
   readonly teams?: ReadonlyArray<string>;
-  /** Whether the person gets the links, teams and bans of their address. By default, they do if a key of that address was revoked in the last 30 days. */
+  /** Whether the person gets the links, teams and bans of their address. By default, they do not. */
   readonly adopt?: boolean;
   /** When the URL expires: in 7 days by default, and 30 at most. */
   readonly expiresAt?: string;
@@ -3344,8 +3365,6 @@ export interface OwnerCandidate {
   /** All creator IDs of a person, which a ban of `person:ID` covers. */
   readonly creatorIds?: ReadonlyArray<string>;
   readonly keyName?: string;
-  /** True for a person who is known only from address keys. */
-  readonly keysOnly?: boolean;
   /** True if the provider reports that it has not verified `email`. */
   readonly emailUnverified?: boolean;
 }
@@ -3373,7 +3392,9 @@ export interface PersonalKey {
   readonly id: string;
   readonly name: string;
   readonly creatorId: string;
-  readonly status: "active" | "expired" | "revoked";
+  readonly status: "active" | "suspended" | "expired" | "revoked";
+  /** Why the key is suspended, and what restores it. */
+  readonly suspension?: string;
   readonly createdAt: string;
   readonly expiresAt?: string;
   /** Updated about once an hour. */
@@ -3514,7 +3535,7 @@ export interface ReleasedHost {
 }
 
 export interface RemainingAccess {
-  /** A probable duplicate with its sessions and personal keys, an address key, a service key, or a team that lists one of the person’s groups. */
+  /** A probable duplicate with its sessions and keys, an API key, or a team that lists one of the person’s groups. */
   readonly kind: "user" | "apiKey" | "team";
   /** The ID of the user or key, or the name of the team. */
   readonly id: string;
@@ -4001,7 +4022,7 @@ export interface SignInMethods {
     /** The URI to register with the provider. */
     readonly redirectUri: string;
     readonly consoleUrl: string;
-    /** Personal keys are suspended this long after the last sign-in. */
+    /** A person’s keys are suspended this long after the last sign-in. */
     readonly keyGraceDays: number;
   };
   /** Absent if invitations or authentication are off. */
@@ -4079,7 +4100,7 @@ export interface Team {
   readonly isMember: boolean;
   /** Users in any of these provider groups are members. */
   readonly groups?: ReadonlyArray<string>;
-  /** Further members: user IDs, `person:ADDRESS`, or the creator IDs of API keys. */
+  /** Further members: the IDs or email addresses of people, or the creator IDs of API keys. */
   readonly members?: ReadonlyArray<string>;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;
@@ -4090,7 +4111,7 @@ export interface Team {
 export interface TeamSettings {
   /** Users in any of these provider groups are members. */
   readonly groups?: ReadonlyArray<string>;
-  /** Further members: user IDs, `person:ADDRESS`, or the creator IDs of API keys. */
+  /** Further members: the IDs or email addresses of people, or the creator IDs of API keys. */
   readonly members?: ReadonlyArray<string>;
   /** Confirms that the existing links and keys belong to the new team. */
   readonly adopt?: boolean;
@@ -4290,7 +4311,7 @@ export interface User {
   readonly id: string;
   /** Replaces `user:ID` as the owner of links and as a team member, for someone who began with their address. */
   readonly creatorId?: string;
-  /** Further IDs of this user: those of merged users, and any that was derived from the address. */
+  /** Further IDs of this user, such as those of merged users. */
   readonly formerIds?: ReadonlyArray<string>;
   /** The creator IDs that merges have replaced. */
   readonly formerCreatorIds?: ReadonlyArray<string>;
@@ -4298,8 +4319,6 @@ export interface User {
   readonly duplicateIds?: ReadonlyArray<string>;
   /** The `from` of a merge into this user that must be repeated. */
   readonly unfinishedMerge?: string;
-  /** True if SCIM has taken `email` from the user, so that it may be another person’s address. */
-  readonly emailOutdated?: boolean;
   /** True if the user’s provider is no longer configured, so they can be invited. */
   readonly providerGone?: boolean;
   readonly name: string;
@@ -4318,29 +4337,25 @@ export interface User {
   readonly lastSignInAt: string;
   /** True if administrators assign the role, because the user has not used single sign-on. */
   readonly invited?: boolean;
+  /** True if the user is invited, and has no access because invitations are off. See `auth.invitations`. */
+  readonly suspended?: boolean;
+  /** True if this invited administrator will be suspended once an administrator has used single sign-on. */
+  readonly standIn?: boolean;
   /** True until the first sign-in. */
   readonly pending?: boolean;
   /** Set while an invitation or device URL can be accepted. */
   readonly invitationExpiresAt?: string;
   /** True if the unused URL cannot be accepted, because its issuer has lost access. */
   readonly invitationInvalid?: boolean;
-  /** The unrevoked API keys that were created for the user’s address or with `person:`. Only in a list with `addressKeys`. */
+  /** The unrevoked API keys that an administrator created for the user. Only in a list with `addressKeys`. */
   readonly addressKeys?: ReadonlyArray<ApiKey>;
-  /** The IDs of the active `addressKeys` whose role exceeds the one that single sign-on gives this person. */
-  readonly keyIdsAboveRole?: ReadonlyArray<string>;
-  /** In such a list, the service keys that exceed the user’s access, and have their creator ID or were created by them. Omits keys with `application`. */
+  /** In such a list, the service keys that the user created, and that exceed their access. Omits keys with `application`. */
   readonly remainingKeys?: ReadonlyArray<ApiKey>;
   /** In such a list, the webhooks that a disabled user set up. */
   readonly remainingWebhookIds?: ReadonlyArray<string>;
-  /** True in such a list if the user is known only from these keys. */
-  readonly keysOnly?: boolean;
-  /** The address keys that were revoked. Only in the response to disabling. */
+  /** The `addressKeys` that were revoked. Only in the response to disabling. */
   readonly revokedKeys?: ReadonlyArray<ApiKey>;
-  /** The address keys whose permissions changed. Only in the response to a new role. */
-  readonly changedKeys?: ReadonlyArray<ApiKey>;
-  /** The invited users, users of a former provider and key holders at the account’s address. Only in the response to disabling. */
-  readonly alsoDisabledIds?: ReadonlyArray<string>;
-  /** What still has the access that this request withdrew, or the address keys of a person whom it enabled. Absent if there is none. */
+  /** What still has the access that this request withdrew. Absent if there is none. */
   readonly remainingAccess?: ReadonlyArray<RemainingAccess>;
   /** What was not revoked. Only in the response to disabling, unless it could not be read in time. */
   readonly integrations?: UserIntegrations;
@@ -4359,7 +4374,7 @@ export interface UserChanges {
 export interface UserIntegrations {
   readonly webhooks: ReadonlyArray<Webhook>;
   readonly serviceKeys: ReadonlyArray<ApiKey>;
-  /** The keys that were created for the user’s address or with `person:`. Offboarding revokes them. */
+  /** The keys that an administrator created for the user. Offboarding revokes them. */
   readonly addressKeys?: ReadonlyArray<ApiKey>;
   /** Suspended while the user has no access. Offboarding revokes all but those of teams. */
   readonly sharedReports?: ReadonlyArray<{

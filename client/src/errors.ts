@@ -58,6 +58,14 @@ export function hasStatus(error: unknown, wanted: number): boolean {
   return (status ?? cause?.status) === wanted;
 }
 
+export function hasReason(error: unknown, wanted: string): boolean {
+  const { reason, cause } = (error ?? {}) as {
+    readonly reason?: string;
+    readonly cause?: { readonly reason?: string };
+  };
+  return (reason ?? cause?.reason) === wanted;
+}
+
 /** Returns undefined if the caller lacks the permission. */
 export async function ifPermitted<T>(request: Promise<T>): Promise<T | undefined> {
   return request.catch((error: unknown) => {

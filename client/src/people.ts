@@ -7,7 +7,7 @@ import type { Transport } from './transport.ts';
 
 export { creatorIdOf as ownerIdOf } from './user-ids.gen.ts';
 
-/** Returns everyone by name, including those who have only an address key. */
+/** Returns everyone by name, with their keys. */
 export async function allPeople(api: Methods, options?: { signal: AbortSignal }): Promise<readonly User[]> {
   const pages = await allPages(async (cursor) => api.listUsers({ cursor, limit: 1000, addressKeys: true }, options));
   return pages.flatMap(({ users }) => users).toSorted((a, b) => a.name.localeCompare(b.name));

@@ -2,6 +2,7 @@
 // Transfers all live and expired links of one owner, and reports the others.
 // Each link moves atomically, so an interrupted run can simply be repeated.
 import type { Link, MatchingLink, Methods, TrashPage } from './api.gen.ts';
+import { hasReason } from './errors.ts';
 import { examplesMax } from './link-examples.ts';
 
 export interface TransferProgress {
@@ -78,6 +79,15 @@ export async function previewTransfer(
 }
 
 async function* pagesOf(api: Methods, creatorId: string): AsyncGenerator<readonly OwnedLink[]> {
+  try {
+    yield* listedPagesOf(api, creatorId);
+  } catch (error) {
+    // An owner such as a deleted team is known only while it has links.
+    if (!hasReason(error, 'unknownOwner')) throw error;
+  }
+}
+
+async function* listedPagesOf(api: Methods, creatorId: string): AsyncGenerator<readonly OwnedLink[]> {
   const query = { creatorId, limit: 20 * concurrency };
   // A node resolves `user:ID` to that person's owner ID, whose links `ifCreatorId` would not match.
   const isOwn = (link: Link): boolean => link.creatorId === creatorId;

@@ -6,6 +6,8 @@ export const errorReasons = {
   noQuorum: 'The node cannot reach a quorum of the shard, so an immediate retry would also fail.',
   salvaged: 'The cluster was salvaged, and will never accept writes again.',
   unknownField: 'The node does not know the field or parameter, which may require a newer release.',
+  suspended: 'The session or key is valid, but its person has no access at present. The message says why.',
+  unknownOwner: 'The owner names no person or team, and has no links.',
   missingGrant: 'The token lacks a grant that the request needs.',
   missingScope: 'The token lacks the scope that the request needs.',
   indexTruncated: 'An export could lack links because of `search.maxLinks`.',

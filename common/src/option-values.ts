@@ -52,7 +52,8 @@ export interface NumberSpec extends SpecCommon {
 
 export interface BoolSpec extends SpecCommon {
   readonly kind: 'bool';
-  readonly default: boolean;
+  /** Without one, an option that is not set differs from both true and false. */
+  readonly default?: boolean;
 }
 
 export interface EnumSpec extends SpecCommon {

@@ -4,14 +4,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { unpackDirectory } from './archive.ts';
 import { backupEnv } from './backup.ts';
-import type { RecordedResponses } from './questions.ts';
+import { unchangedAnswers } from './migrated-keys.ts';
+import type { QueryResult, RecordedResponses } from './questions.ts';
 import type { ReleasedVersion } from './releases.ts';
 import { signInEnv } from './write-ownership.ts';
 
 /** Restores the default rate of chunk I/O. The recorded configuration limits it to 64 KiB/s, to prolong merges. */
 export const defaultChunkRate = { SHORTLINK_CHUNKS_BYTES_PER_SECOND: '33554432' } as const;
 
+/** The upgrade step of a cluster that has both a provider and invited people. */
+const admitsGuests = { SHORTLINK_AUTH_INVITATIONS: 'true' } as const;
+
 export interface RecordedVolumes extends RecordedResponses {
+  /** Unlike `answers`, this includes those that the migration of keys changes. */
+  readonly allAnswers: readonly QueryResult[];
   /** A new temporary directory with the volumes and their object stores. */
   readonly data: string;
   /** The environment variables that nodes need in order to run on these volumes. */
@@ -25,6 +31,17 @@ export function unpackVolumes(version: ReleasedVersion): RecordedVolumes {
   const recorded = JSON.parse(readFileSync(join(directory, 'answers.json'), 'utf8')) as RecordedResponses;
   const data = mkdtempSync(join(tmpdir(), 'shortlink-released-'));
   unpackDirectory(join(directory, 'data.tar.zst'), data);
-  const signIn = recorded.signIn === undefined ? {} : signInEnv(data, recorded.signIn);
-  return { ...recorded, data, env: { ...signIn, ...(recorded.restored && backupEnv(data)) }, restoredEnv: signIn };
+  const signIn = recorded.signIn === undefined ? {} : { ...signInEnv(data, recorded.signIn), ...admitsGuests };
+  const unchanged = {
+    answers: unchangedAnswers(recorded.answers),
+    ...(recorded.restored && { restored: unchangedAnswers(recorded.restored) }),
+  };
+  return {
+    ...recorded,
+    ...unchanged,
+    allAnswers: recorded.answers,
+    data,
+    env: { ...signIn, ...(recorded.restored && backupEnv(data)) },
+    restoredEnv: signIn,
+  };
 }

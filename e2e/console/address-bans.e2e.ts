@@ -8,7 +8,7 @@ const site = useSite({ authentication: true });
 test('an email address is banned and unbanned in all of its spellings', async () => {
   const spellings = ['Eve@example.com', 'eve@example.com'];
   for (const [i, creatorId] of [...spellings, 'steve@example.com'].entries()) {
-    await site.api.createApiKey({ body: { name: 'Laptop', role: 'member', creatorId } });
+    await site.api.createApiKey({ body: { name: 'Laptop', role: 'member', creatorId, application: true } });
     await site.api.createLink({ body: { code: `owned-${i}`, url: 'https://example.com/', creatorId } });
   }
   const page = await site.open('/bans');

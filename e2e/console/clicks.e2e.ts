@@ -270,11 +270,11 @@ test("a member shares a tag's statistics with someone who has no account, and re
 test("a contributor sees what a campaign's report covers, and its reader gets the same period, zone and filter", async () => {
   const url = 'https://example.com/?utm_campaign=autumn';
   const at = '2026-03-01T20:00:00Z';
-  await site.api.setTeam({ name: 'brand', body: { members: ['cam@example.com'] } });
+  await site.api.setTeam({ name: 'brand', body: { members: ['cam'] } });
   await addLink({ url, code: 'leaflet', creatorId: 'team:brand' }, [{ at, count: 7, country: 'DE' }, { at }, {}]);
   await addLink({ url, code: 'rival', creatorId: 'zoe' }, [{ at, count: 50, country: 'DE' }]);
   const { token } = await site.api.createApiKey({
-    body: { name: 'cam', role: 'contributor', creatorId: 'cam@example.com' },
+    body: { name: 'cam', role: 'contributor' },
   });
   const view = 'utmCampaign=autumn&country=DE&days=custom&from=2026-03-02&to=2026-03-02';
   const page = await site.open(`/overview?${view}`, { timezoneId: 'Asia/Tokyo' });

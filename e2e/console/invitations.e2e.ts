@@ -41,7 +41,7 @@ test(
     await site.api.inviteUser({
       body: { name: 'Bob Okafor', email: 'bob@example.com', role: 'editor', teams: ['sales'] },
     });
-    await site.api.createApiKey({ body: { name: 'Cy Novak', role: 'viewer', creatorId: 'cy@example.com' } });
+    await site.api.inviteUser({ body: { name: 'Cy Novak', role: 'viewer', email: 'cy@example.com' } });
     const admin = await open('/people');
     await signIn(admin, adminToken);
     await press(admin, 'Invite person');

@@ -10,7 +10,17 @@ import { startOidcProvider, testClient } from '../harness/oidc-provider.ts';
 import { freeBasePort } from '../harness/ports.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { adminToken } from './testing/site.ts';
-import { capture, choose, expectCodes, expectText, field, navigate, press, shorten } from './testing/steps.ts';
+import {
+  accountMenu,
+  capture,
+  choose,
+  expectCodes,
+  expectText,
+  field,
+  navigate,
+  press,
+  shorten,
+} from './testing/steps.ts';
 
 const email = 'ann@example.com';
 /** Like Entra ID, the provider does not say whether an address is verified. */
@@ -35,6 +45,7 @@ async function start(browser: Browser, resources: AsyncDisposableStack) {
     `oidc.clientId=${testClient.id}`,
     `oidc.clientSecretFile=${join(data, 'secret')}`,
     'oidc.roles=staff=member,admins=admin',
+    'auth.invitations=true',
     'events.keepDays=1',
   ];
   resources.use(await TestCluster.start({ nodes: 1, shards: 2, data, basePort, set }));
@@ -77,6 +88,7 @@ test(
     await field(admin, 'Email address').fill(email);
     await press(admin, 'Invite');
     await capture(admin, 'adopt-address', 'already has 1 link, membership of the team sales');
+    await admin.getByRole('dialog').getByRole('checkbox').check();
     await press(admin, 'Invite');
     const invited = await open(await admin.getByRole('dialog').getByText('#/join/').innerText());
     await press(admin, 'Done');
@@ -113,6 +125,48 @@ test(
 );
 
 test(
+  'an editor transfers a link to a new colleague, and a suspended key is given to an application',
+  { timeout: 300_000 },
+  async ({ skip }) => {
+    await using browser = await startBrowser(skip);
+    await using resources = new AsyncDisposableStack();
+    const { publicUrl, open, singleSignOn, apiWith } = await start(browser, resources);
+    const api = apiWith(adminToken);
+    const { userId } = await api.inviteUser({ body: { name: 'Bob Okafor', email: 'bob@example.com', role: 'member' } });
+    const { token } = await api.inviteUser({ body: { name: 'Eve Park', email: 'eve@example.com', role: 'editor' } });
+    await api.createLink({ body: { code: 'sale', url: 'https://example.com/' } });
+    const eve = await open(`${publicUrl}/console/#/join/${token}`);
+    await press(eve, 'Sign in');
+    await accountMenu(eve).waitFor();
+    await eve.goto(`${publicUrl}/console/#/links/sale`);
+    await choose(eve, 'More actions', 'Transfer');
+    await field(eve, 'New owner').selectOption({ label: 'Another creator ID…' });
+    await field(eve, 'New owner: creator ID').fill('rob@example.com');
+    for (let i = 0; i < 2; i++) {
+      await press(eve, 'Transfer');
+      await expectText(eve, 'They must first sign in, or be invited');
+    }
+    await field(eve, 'New owner').selectOption({ label: 'Bob Okafor (bob@example.com)' });
+    await press(eve, 'Transfer');
+    await expect.poll(async () => (await api.getLink({ code: 'sale' })).creatorId).toBe(`user:${userId}`);
+
+    await singleSignOn('ann');
+    const key = await api.createApiKey({ body: { name: 'newsletter', role: 'member', creatorId: email } });
+    const { groups } = accounts.ann;
+    accounts.ann.groups = [];
+    await expectText(await singleSignOn('ann'), 'no role');
+    accounts.ann.groups = groups;
+    const admin = await singleSignOn('root');
+    await navigate(admin, 'API keys');
+    await capture(admin, 'suspended-key', /gives Ann Lee.* no role/);
+    await choose(admin, 'Actions for newsletter', 'Give to an application');
+    await press(admin, 'Give to application');
+    await expectText(admin, 'Service keys');
+    expect(await apiWith(key.token).getSession()).toMatchObject({ creatorId: `key:${key.id}` });
+  },
+);
+
+test(
   'a SCIM deactivation leaves a notice of service keys, and a transfer moves reports',
   { timeout: 300_000 },
   async ({ skip }) => {
@@ -120,10 +174,10 @@ test(
     await using resources = new AsyncDisposableStack();
     const { publicUrl, singleSignOn, apiWith } = await start(browser, resources);
     const api = apiWith(adminToken);
-    const { userId } = await api.inviteUser({ body: { name: 'Ann Lee', email, role: 'member' } });
-    const key = await api.createApiKey({ body: { name: 'newsletter', role: 'member', creatorId: `user:${userId}` } });
-    const [legacyId] = (await api.getUser({ id: userId })).formerIds ?? [];
-    await api.createLink({ body: { code: 'sale', url: 'https://example.com/', creatorId: `user:${legacyId}` } });
+    const { userId } = await api.inviteUser({ body: { name: 'Ann Lee', email, role: 'admin' } });
+    const own = await api.createApiKey({ body: { name: 'laptop', role: 'admin', creatorId: email } });
+    const key = await apiWith(own.token).createApiKey({ body: { name: 'newsletter', role: 'member' } });
+    await api.createLink({ body: { code: 'sale', url: 'https://example.com/', creatorId: `user:${userId}` } });
     await api.createSharedReport({ body: { code: 'sale' } });
     await api.setTeam({ name: 'sales', body: {} });
     await fetch(`${publicUrl}/scim/v2/Users`, {

@@ -40,6 +40,7 @@ it(
       SHORTLINK_OIDC_ROLES: 'Staff=member',
       SHORTLINK_OIDC_SCIM_CLAIM: 'oid',
     };
+    const moving = { ...entra, SHORTLINK_AUTH_INVITATIONS: 'true' };
     const restart = async (env: Readonly<Record<string, string>>): Promise<void> => {
       await cluster.kill();
       for (const node of cluster.nodes) node.start(env);
@@ -58,7 +59,7 @@ it(
     await laptop.createLink({ body: { url, code: 'first' } });
     const report = await laptop.createSharedReport({ body: { code: 'first' } });
 
-    await restart(entra);
+    await restart(moving);
     const account = new SignInClient(publicUrl);
     await account.signIn('ann');
     const desktop = as((await account.createKey('desktop')).token);
@@ -66,7 +67,7 @@ it(
     const { duplicateIds: [from = ''] = [] } = await admin.getUser({ id });
     expect(await admin.mergeUser({ id, body: { from, dryRun: true } })).toMatchObject({ holdings: { links: 300 } });
     expect(await admin.mergeUser({ id, body: { from } })).toMatchObject({ user: { unfinishedMerge: from } });
-    await restart({ ...entra, SHORTLINK_AUTH_INVITATIONS: 'false' });
+    await restart(entra);
     expect((await admin.mergeUser({ id, body: { from } })).nextCursor).toBeUndefined();
     const expectEverything = async (browser: SignInClient, ended: SignInClient): Promise<void> => {
       expect(await statusesOf(browser)).toEqual([200, 200, 200]);
@@ -86,7 +87,7 @@ it(
     await invited.accept((await admin.createInvitation({ id, body: { role: 'member' } })).token);
     await expectEverything(invited, account);
 
-    await restart(entra);
+    await restart(moving);
     const returned = new SignInClient(publicUrl);
     const callback = await returned.callbackUrl('ann');
     // Every node caches the invited user just before the sign-in replaces them.

@@ -56,19 +56,15 @@ it('an unverified address identifies a person only with oidc.trustEmail', { time
   };
 
   await restart({});
-  const ann = String(await signIn('ann'));
-  const unmatched = await keyFor('ann');
-  expect(unmatched.creatorId).toBe('person:ann@example.com');
-  const { remainingAccess } = await admin.updateUser({ id: ann, body: { disabled: true } });
-  expect(remainingAccess).toMatchObject([{ id: unmatched.id }]);
-  await fetch(`${publicUrl}/scim/v2/Users`, {
-    method: 'POST',
-    headers: { authorization: `Bearer ${adminToken}`, 'content-type': 'application/scim+json' },
-    body: JSON.stringify({ userName: 'ann', externalId: 'ann', emails: [{ value: 'ann@example.com' }], active: false }),
-  });
-  await expectStatus(unmatched, 401);
+  expect(await signIn('ann')).toBeDefined();
+  await expect(keyFor('ann')).rejects.toThrow('matches no person');
+  await expect(invite('bob')).rejects.toThrow('auth.invitations=true');
 
-  await restart({ SHORTLINK_OIDC_TRUST_EMAIL: 'true', SHORTLINK_OIDC_EMAIL_DOMAINS: 'example.com' });
+  await restart({
+    SHORTLINK_AUTH_INVITATIONS: 'true',
+    SHORTLINK_OIDC_TRUST_EMAIL: 'true',
+    SHORTLINK_OIDC_EMAIL_DOMAINS: 'example.com',
+  });
   await admin.updateUser({ id: await invite('cem'), body: { disabled: true } });
   expect(await signIn('cem')).toBeUndefined();
   const bob = await invite('bob');

@@ -35,6 +35,7 @@ it(
       ],
       ...[`oidc.issuer=${provider.issuer}`, `oidc.clientId=${testClient.id}`, `oidc.clientSecretFile=${folder}/secret`],
       'oidc.defaultRole=member',
+      'auth.invitations=true',
       'chunks.checkpointEveryMs=1000',
     ];
     await using lost = await TestCluster.start({ nodes: 1, shards: 1, set, basePort, data: join(folder, 'lost') });

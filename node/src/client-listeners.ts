@@ -368,6 +368,7 @@ function startJobs({ links }: Config, services: Services, dependencies: Listener
     ),
     services.newStreamJanitor({ onError, onRound: jobs.onRound }),
     services.newAliasScan({ onError, onRound: jobs.onRound }),
+    services.newKeyMigration({ onError, onRound: jobs.onRound }),
     services.newExpiryJanitor({ onError, onRound: jobs.onRound }),
     services.newWebhookDeliverer(onError),
     services.failedSignIns,

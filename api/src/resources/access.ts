@@ -32,7 +32,7 @@ const application = z
   .literal(true)
   .optional()
   .describe(
-    'True if the key belongs to no person, even if it is created for an email address or with `person:`. This is permanent.',
+    'True if the key belongs to no person, even if its creator ID is an email address. This is permanent. A key that had a person’s owner ID gets the creator ID `key:ID`.',
   );
 
 export const newApiKey = z
@@ -46,7 +46,7 @@ export const newApiKey = z
     creatorId: creatorId
       .optional()
       .describe(
-        'The creator of links made with this key. Defaults to the name. Members with the same creator share links.',
+        'The creator of links made with this key. Defaults to the name. An email address, `person:…` or `user:ID` must select one person, who then holds the key.',
       ),
     expiresAt: timestampMs.nullish(),
     requestsPerMinute: requestsPerMinute.optional(),
@@ -66,9 +66,13 @@ export const apiKey = z
     grants: z.array(z.string()).optional(),
     creatorId,
     userId: z.string().optional().describe('Set for a personal key, which has the current role of this user.'),
-    holderId: z.string().optional().describe('Set for an address key: the user whose offboarding revokes it.'),
+    holderId: z
+      .string()
+      .optional()
+      .describe('Set for a key that was created for this user. It has at most their access, and ends with them.'),
     application,
-    status: z.enum(['active', 'expired', 'revoked']),
+    status: z.enum(['active', 'suspended', 'expired', 'revoked']),
+    suspension: z.string().optional().describe('Why the key is suspended, and what restores it.'),
     createdAt: timestamp,
     createdBy: z.string(),
     expiresAt: timestamp.optional(),

@@ -20,10 +20,7 @@ export const invitation = z
     expiresAt: timestamp,
     adopted: holdings.optional().describe('What the new user got from their address, or from a deleted person there.'),
     adoptable,
-    warnings: z
-      .array(z.string())
-      .optional()
-      .describe('What a new user did not get, and their probable duplicates; or that the user has lost their address.'),
+    warnings: z.array(z.string()).optional().describe('What a new user did not get, and their probable duplicates.'),
   })
   .meta({ id: 'Invitation' });
 
@@ -57,9 +54,7 @@ export const invitationOperations = {
         adopt: z
           .boolean()
           .optional()
-          .describe(
-            'Whether the person gets the links, teams and bans of their address. By default, they do if a key of that address was revoked in the last 30 days.',
-          ),
+          .describe('Whether the person gets the links, teams and bans of their address. By default, they do not.'),
         expiresAt,
       })
       .meta({ id: 'NewUser' }),

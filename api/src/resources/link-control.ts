@@ -39,7 +39,7 @@ export const linkControlOperations = {
       .strictObject({
         code: linkCode,
         creatorId: creatorId.describe(
-          'The new owner: `user:ID`, `person:ADDRESS`, `team:NAME` or any other creator ID.',
+          'The new owner: a person’s email address or `user:ID`, `team:NAME`, or any other creator ID.',
         ),
         ifCreatorId: creatorId.optional().describe('Returns 404 unless the link has this owner.'),
         withAliases: z

@@ -42,7 +42,6 @@ const ownerMatch = z
               .optional()
               .describe('All creator IDs of a person, which a ban of `person:ID` covers.'),
             keyName: z.string().optional(),
-            keysOnly: z.boolean().optional().describe('True for a person who is known only from address keys.'),
             emailUnverified: user.shape.emailUnverified,
           })
           .meta({ id: 'OwnerCandidate' }),

@@ -21,7 +21,7 @@ export const userIntegrations = z
     addressKeys: z
       .array(apiKey)
       .optional()
-      .describe('The keys that were created for the user’s address or with `person:`. Offboarding revokes them.'),
+      .describe('The keys that an administrator created for the user. Offboarding revokes them.'),
     sharedReports: z
       .array(sharedReport.omit({ status: true, signInBy: true, needsSignIn: true }))
       .optional()
@@ -49,7 +49,7 @@ export const remainingAccess = z
         kind: z
           .enum(['user', 'apiKey', 'team'])
           .describe(
-            'A probable duplicate with its sessions and personal keys, an address key, a service key, or a team that lists one of the person’s groups.',
+            'A probable duplicate with its sessions and keys, an API key, or a team that lists one of the person’s groups.',
           ),
         id: z.string().describe('The ID of the user or key, or the name of the team.'),
         message: z.string(),
@@ -57,9 +57,7 @@ export const remainingAccess = z
       .meta({ id: 'RemainingAccess' }),
   )
   .optional()
-  .describe(
-    'What still has the access that this request withdrew, or the address keys of a person whom it enabled. Absent if there is none.',
-  );
+  .describe('What still has the access that this request withdrew. Absent if there is none.');
 
 export const user = z
   .object({
@@ -70,20 +68,13 @@ export const user = z
       .describe(
         'Replaces `user:ID` as the owner of links and as a team member, for someone who began with their address.',
       ),
-    formerIds: z
-      .array(id)
-      .optional()
-      .describe('Further IDs of this user: those of merged users, and any that was derived from the address.'),
+    formerIds: z.array(id).optional().describe('Further IDs of this user, such as those of merged users.'),
     formerCreatorIds: z.array(z.string()).optional().describe('The creator IDs that merges have replaced.'),
     duplicateIds: z
       .array(id)
       .optional()
       .describe('The users who share an address with this one. Only for one user, or in a list with `addressKeys`.'),
     unfinishedMerge: z.string().optional().describe('The `from` of a merge into this user that must be repeated.'),
-    emailOutdated: z
-      .boolean()
-      .optional()
-      .describe('True if SCIM has taken `email` from the user, so that it may be another person’s address.'),
     providerGone: z
       .boolean()
       .optional()
@@ -104,6 +95,14 @@ export const user = z
       .boolean()
       .optional()
       .describe('True if administrators assign the role, because the user has not used single sign-on.'),
+    suspended: z
+      .boolean()
+      .optional()
+      .describe('True if the user is invited, and has no access because invitations are off. See `auth.invitations`.'),
+    standIn: z
+      .boolean()
+      .optional()
+      .describe('True if this invited administrator will be suspended once an administrator has used single sign-on.'),
     pending: z.boolean().optional().describe('True until the first sign-in.'),
     invitationExpiresAt: timestamp.optional().describe('Set while an invitation or device URL can be accepted.'),
     invitationInvalid: z
@@ -114,39 +113,22 @@ export const user = z
       .array(apiKey)
       .optional()
       .describe(
-        'The unrevoked API keys that were created for the user’s address or with `person:`. Only in a list with `addressKeys`.',
-      ),
-    keyIdsAboveRole: z
-      .array(z.string())
-      .optional()
-      .describe(
-        'The IDs of the active `addressKeys` whose role exceeds the one that single sign-on gives this person.',
+        'The unrevoked API keys that an administrator created for the user. Only in a list with `addressKeys`.',
       ),
     remainingKeys: z
       .array(apiKey)
       .optional()
       .describe(
-        'In such a list, the service keys that exceed the user’s access, and have their creator ID or were created by them. Omits keys with `application`.',
+        'In such a list, the service keys that the user created, and that exceed their access. Omits keys with `application`.',
       ),
     remainingWebhookIds: z
       .array(z.string())
       .optional()
       .describe('In such a list, the webhooks that a disabled user set up.'),
-    keysOnly: z.boolean().optional().describe('True in such a list if the user is known only from these keys.'),
     revokedKeys: z
       .array(apiKey)
       .optional()
-      .describe('The address keys that were revoked. Only in the response to disabling.'),
-    changedKeys: z
-      .array(apiKey)
-      .optional()
-      .describe('The address keys whose permissions changed. Only in the response to a new role.'),
-    alsoDisabledIds: z
-      .array(id)
-      .optional()
-      .describe(
-        'The invited users, users of a former provider and key holders at the account’s address. Only in the response to disabling.',
-      ),
+      .describe('The `addressKeys` that were revoked. Only in the response to disabling.'),
     remainingAccess,
     integrations: userIntegrations
       .optional()
@@ -155,7 +137,16 @@ export const user = z
   .meta({ id: 'User' });
 
 export const personalKey = apiKey
-  .pick({ id: true, name: true, creatorId: true, status: true, createdAt: true, expiresAt: true, lastUsedAt: true })
+  .pick({
+    id: true,
+    name: true,
+    creatorId: true,
+    status: true,
+    suspension: true,
+    createdAt: true,
+    expiresAt: true,
+    lastUsedAt: true,
+  })
   .meta({ id: 'PersonalKey' });
 
 const browserStep = { method: 'GET', tag: 'access', access: 'public' } as const;
@@ -177,7 +168,7 @@ export const signInOperations = {
               loginUrl: z.string().describe('The page that starts a sign-in.'),
               redirectUri: z.string().describe('The URI to register with the provider.'),
               consoleUrl: z.string(),
-              keyGraceDays: positive.describe('Personal keys are suspended this long after the last sign-in.'),
+              keyGraceDays: positive.describe('A person’s keys are suspended this long after the last sign-in.'),
             })
             .optional()
             .describe('Absent unless single sign-on is configured.'),
@@ -247,9 +238,7 @@ export const userOperations = {
       addressKeys: z
         .boolean()
         .default(false)
-        .describe(
-          'Also lists the API keys whose creator ID is an email address, and the people who have only such a key.',
-        ),
+        .describe('Also lists each user’s API keys, probable duplicates and remaining access.'),
     },
     response: {
       status: 200,
@@ -272,6 +261,24 @@ export const userOperations = {
       schema: z
         .object({ users: z.array(z.object({ id, name: z.string(), creatorId: user.shape.creatorId })) })
         .meta({ id: 'UserNames' }),
+    },
+    errors: ['forbidden'],
+    access: 'authenticated',
+  }),
+  listColleagues: operation({
+    method: 'GET',
+    path: '/api/v1/users:colleagues',
+    tag: 'access',
+    summary: 'List the people to whom you can transfer links',
+    description: 'Requires the permission to change all links. It does not work with a signed token.',
+    response: {
+      status: 200,
+      description: 'Everyone who has access, in ID order.',
+      schema: z
+        .object({
+          users: z.array(user.pick({ id: true, name: true, creatorId: true, email: true, emailUnverified: true })),
+        })
+        .meta({ id: 'Colleagues' }),
     },
     errors: ['forbidden'],
     access: 'authenticated',
@@ -303,7 +310,7 @@ export const userOperations = {
     method: 'PATCH',
     summary: 'Change, disable or enable a user',
     description:
-      'Disabling rejects new sign-ins, and permanently invalidates the user’s sessions, invitation, personal keys, address keys and signed tokens. Subscriptions close within 5 s.',
+      'Disabling rejects new sign-ins, and permanently invalidates the user’s sessions, keys and signed tokens, and the unused invitations for and from them. Subscriptions close within 5 s.',
     body: z
       .strictObject({
         disabled: z.boolean().optional(),
@@ -325,7 +332,7 @@ export const userOperations = {
     method: 'DELETE',
     summary: 'Delete a user',
     description:
-      'Deletes the profile, sessions and personal keys, and revokes the address keys. Links, webhooks and service keys are kept, and the person can use single sign-on again.',
+      'Deletes the profile, sessions and personal keys, and revokes the user’s other keys. Links, webhooks and service keys are kept, and the person can use single sign-on again.',
     response: {
       status: 204,
       description: 'The user is deleted.',

@@ -10,7 +10,7 @@ const name = z.string().regex(teamNamePattern, `must be ${teamNameRule}`);
 const entries = (description: string) =>
   boundedArray(z.string().trim().min(1).max(256), teamEntriesMax).describe(description);
 const groups = entries('Users in any of these provider groups are members.');
-const members = entries('Further members: user IDs, `person:ADDRESS`, or the creator IDs of API keys.');
+const members = entries('Further members: the IDs or email addresses of people, or the creator IDs of API keys.');
 
 export const team = z
   .object({

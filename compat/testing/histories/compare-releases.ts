@@ -78,9 +78,13 @@ export async function compareReleases(
   return comparison(true);
 }
 
+/** Most of these steps have a declared difference that would end a generated history. The examples compare them. */
+const divergingSteps = ['keyForPerson', 'changeAddress', 'nameSeveralPeople'];
+
 /** Removes the steps that the older release lacks, and the one whose results depend on timing. */
 function comparable(plan: Plan, { level }: Build): Plan {
-  if (typeof plan !== 'string') return { ...plan, omitted: ['disableDuringRequest', ...(plan.omitted ?? [])] };
+  if (typeof plan !== 'string')
+    return { ...plan, omitted: ['disableDuringRequest', ...divergingSteps, ...(plan.omitted ?? [])] };
   return linesOf(plan)
     .filter((line) => isOffered(defined(steps[stepOf(line)], line), level))
     .join('; ');

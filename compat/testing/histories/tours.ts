@@ -32,10 +32,11 @@ const templates = {
     deleteTeam via=*; setTeam via=*; personalKey; keySession; signedToken; revokeToken
     shareReport as=ann-personal-key via=*; takeOverReport via=*; revokeReport via=*
     revokeOwnKey as=ann-personal-key via=*; signOut; inviteAgain; signOut how=byId; inviteAgain; addDevice
-    signOut how=everywhere; inviteAgain; signOutUser via=*; addressKey via=*; limitKey via=*; detachKey via=*
-    expireKey via=*; addressKey; revokeKey via=*; singleSignOn verified=unknown; merge via=*; banPerson via=*
+    signOut how=everywhere; inviteAgain; signOutUser via=*; keyForPerson by=person role=editor via=*; limitKey via=*
+    expireKey via=*; keyForPerson by=person role=editor; revokeKey via=*; singleSignOn verified=unknown; merge via=*; banPerson via=*
     liftBan; transferAll; disable via=*; readmit cli=yes; deactivate; readmit; deleteUser via=*; passAddressOn
-    invite who=joann; personalKey; shareReport; signedToken; inviteAgain then=keep; singleSignOn who=newann`,
+    invite who=joann; personalKey; shareReport; signedToken; inviteAgain then=keep; singleSignOn who=newann
+    keyForPerson who=joann by=address; detachKey via=*`,
 };
 
 export const tours = Object.entries(templates).flatMap(([subject, template]) => {

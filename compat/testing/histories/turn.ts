@@ -70,6 +70,11 @@ export class Turn {
     return this.connection.driver.level >= releaseLevels[release];
   }
 
+  /** Whether an earlier release takes the step, before an upgrade. Its keys can exist without a person, and exceed one. */
+  get isBeforeUpgrade(): boolean {
+    return !this.hasRelease('0.8');
+  }
+
   onlyIf(isPossible: boolean): void {
     if (!isPossible) throw new Impossible('its precondition does not hold');
   }

@@ -15,7 +15,7 @@ import type { MenuItem } from '../ui/menu.tsx';
 import { usePagedQuery } from '../ui/pager.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
 import { nameCell, usageColumns } from './key-columns.tsx';
-import { CreateDialog, ExpiryDialog, RateDialog, RevokeDialog, TokenDialog } from './key-dialogs.tsx';
+import { CreateDialog, DetachDialog, ExpiryDialog, RateDialog, RevokeDialog, TokenDialog } from './key-dialogs.tsx';
 
 export function ApiKeysPage({ user }: { readonly user: Api.Session }): VNode {
   const [isCreating, setCreating] = useState(false);
@@ -59,25 +59,32 @@ function roleCell({ role, grants, managed }: Api.ApiKey): VNode {
   );
 }
 
+function actions(key: Api.ApiKey, setDialog: (dialog: VNode | undefined) => void): VNode {
+  const onClose = (): void => setDialog(undefined);
+  const revoke = (
+    <RevokeDialog name={key.name} revoke={async () => api.revokeApiKey({ id: key.id })} onClose={onClose} />
+  );
+  const isDetachable = key.userId === undefined && (key.holderId !== undefined || key.status === 'suspended');
+  const items: readonly (MenuItem | false)[] = [
+    { label: 'Set expiry', icon: 'edit', onSelect: () => setDialog(<ExpiryDialog apiKey={key} onClose={onClose} />) },
+    {
+      label: 'Set rate limit',
+      icon: 'options',
+      onSelect: () => setDialog(<RateDialog apiKey={key} onClose={onClose} />),
+    },
+    isDetachable && {
+      label: 'Give to an application',
+      icon: 'key',
+      onSelect: () => setDialog(<DetachDialog apiKey={key} onClose={onClose} />),
+    },
+    { label: 'Revoke', icon: 'trash', isDangerous: true, onSelect: () => setDialog(revoke) },
+  ];
+  return <Menu label={`Actions for ${key.name}`} variant="quiet" items={items} />;
+}
+
 function KeyTables(): VNode {
   const query = usePagedQuery('keys', loadKeys);
   const [dialog, setDialog] = useState<VNode>();
-  const onClose = (): void => setDialog(undefined);
-  const actions = (key: Api.ApiKey): VNode => {
-    const revoke = (
-      <RevokeDialog name={key.name} revoke={async () => api.revokeApiKey({ id: key.id })} onClose={onClose} />
-    );
-    const items: readonly MenuItem[] = [
-      { label: 'Set expiry', icon: 'edit', onSelect: () => setDialog(<ExpiryDialog apiKey={key} onClose={onClose} />) },
-      {
-        label: 'Set rate limit',
-        icon: 'options',
-        onSelect: () => setDialog(<RateDialog apiKey={key} onClose={onClose} />),
-      },
-      { label: 'Revoke', icon: 'trash', isDangerous: true, onSelect: () => setDialog(revoke) },
-    ];
-    return <Menu label={`Actions for ${key.name}`} variant="quiet" items={items} />;
-  };
   const table = (
     title: string,
     rows: readonly Api.ApiKey[],
@@ -92,7 +99,9 @@ function KeyTables(): VNode {
             ...second,
             ...usageColumns,
             Limit: (key) => (key.requestsPerMinute ? `${key.requestsPerMinute}/min` : 'None'),
-            ...(canAdminister() && { Actions: (key: Api.ApiKey) => key.status !== 'revoked' && actions(key) }),
+            ...(canAdminister() && {
+              Actions: (key: Api.ApiKey) => key.status !== 'revoked' && actions(key, setDialog),
+            }),
           }}
         />
       </Card>
@@ -109,8 +118,13 @@ function KeyTables(): VNode {
             <div class="stack access">
               {table(
                 'Service keys',
-                keys.filter(({ userId }) => userId === undefined),
+                keys.filter(({ userId, holderId }) => (userId ?? holderId) === undefined),
                 { Role: roleCell },
+              )}
+              {table(
+                'Keys that were created for people',
+                keys.filter(({ holderId }) => holderId !== undefined),
+                { Person: (key) => <OwnerName id={`user:${key.holderId}`} />, 'Highest role': roleCell },
               )}
               {table(
                 'Personal keys',

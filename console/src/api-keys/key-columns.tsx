@@ -11,7 +11,12 @@ export const nameCell: Cell = ({ name, id }) => <NameWithId name={name} id={id} 
 
 /** The columns that every table of keys has. */
 export const usageColumns: Readonly<Record<string, Cell>> = {
-  Status: ({ status }) => <span class={status === 'active' ? 'badge good' : 'badge'}>{capitalize(status)}</span>,
+  Status: ({ status, suspension }) => (
+    <>
+      <span class={status === 'active' ? 'badge good' : 'badge'}>{capitalize(status)}</span>
+      {suspension && <small class="caution">{capitalize(suspension)}</small>}
+    </>
+  ),
   'Last used': ({ lastUsedAt }) => (lastUsedAt ? <Time value={lastUsedAt} /> : 'Never'),
   Expires: ({ expiresAt }) => (expiresAt ? <Time value={expiresAt} /> : 'Never'),
 };

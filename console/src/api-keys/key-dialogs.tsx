@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The dialogs that create, show, expire, limit and revoke an API key.
+// The dialogs that create, show, expire, limit, detach and revoke an API key.
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -100,6 +100,18 @@ export function RateDialog({ apiKey: { id, name, requestsPerMinute }, onClose }:
   return (
     <Dialog title={`Rate limit of ${name}`} action={{ label: 'Save', run }} onClose={onClose}>
       <Field {...rateField} value={rate} onChange={setRate} />
+    </Dialog>
+  );
+}
+
+export function DetachDialog({ apiKey: { id, name }, onClose }: KeyProps): VNode {
+  const run = async (): Promise<unknown> => api.updateApiKey({ id, body: { application: true } });
+  return (
+    <Dialog title={`Give ${name} to an application?`} action={{ label: 'Give to application', run }} onClose={onClose}>
+      <p class="muted">
+        The key works with its own role, and no longer depends on a person. If it acted as one, their links stay with
+        them. Anyone who knows the key keeps this access. This cannot be undone.
+      </p>
     </Dialog>
   );
 }

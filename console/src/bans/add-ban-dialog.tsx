@@ -34,7 +34,7 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
   const [blocks, setBlocks] = useState(true);
   const [reviewed, setReviewed] = useState<Pick<ReviewProps, 'ban' | 'firstPage' | 'related'>>();
   const owners = useOwners();
-  const idsOf = useTypedOwners();
+  const idsOf = useTypedOwners([], undefined, { acceptsAnyAddress: true });
   const setValue = (value: string): void => setBan({ ...ban, value });
   const run = async (): Promise<void> => {
     const text = ban.value.trim();

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
 import { allPeople, ownerIdOf } from '@shortlink/client/people.ts';
 import { api } from '../state/api.ts';
 import { session } from '../state/session.ts';
@@ -15,22 +16,22 @@ export interface Owner {
 }
 
 /**
- * Returns the owners that the user can choose from: themselves, teams, and people. Administrators get all people, and
- * others those whose names the console has shown.
+ * Returns the owners that the user can choose from: themselves, teams, and people. Administrators get all people, editors
+ * those who have access, and others those whose names the console has shown.
  */
 export function useOwners(): readonly Owner[] {
-  const isAdmin = useStore(session).user?.role === 'admin';
+  const role = useStore(session).user?.role;
   const nameOf = useOwnerNames();
   const { data } = useQuery('owners', async (options) => {
-    const [list, users] = await Promise.all([api.listTeams({}, options), isAdmin ? allPeople(api, options) : []]);
+    const [list, users] = await Promise.all([api.listTeams({}, options), peopleFor(role, options)]);
     return { ...list, users };
   });
   const { memberId, teams = [], users = [] } = data ?? {};
   const people = new Map(
     [...userNames.value].filter(([id, name]) => name !== id).map(([id, name]) => [ownerIds.get(id) ?? id, name]),
   );
-  for (const { id, creatorId, name, email, emailUnverified, keysOnly } of users) {
-    const note = (emailUnverified ? ', unverified' : '') + (keysOnly ? ', with a key' : '');
+  for (const { id, creatorId, name, email, emailUnverified } of users) {
+    const note = emailUnverified ? ', unverified' : '';
     people.set(ownerIdOf({ id, creatorId }), email === undefined ? name : `${name} (${email}${note})`);
   }
   const owners = [
@@ -41,4 +42,9 @@ export function useOwners(): readonly Owner[] {
     ),
   ];
   return owners.filter(({ value }, i) => i === 0 || value !== memberId);
+}
+
+async function peopleFor(role: string | undefined, options: { signal: AbortSignal }): Promise<Api.Colleagues['users']> {
+  if (role === 'admin') return allPeople(api, options);
+  return role === 'editor' ? (await api.listColleagues({}, options)).users : [];
 }

@@ -33,8 +33,7 @@ function mergeOf(a: Api.User, b: Api.User): Merge {
   return { person, from: other.id, other };
 }
 
-export function signInText({ keysOnly, invited, emailUnverified }: Api.User): string {
-  if (keysOnly) return 'API keys only';
+export function signInText({ invited, emailUnverified }: Api.User): string {
   return invited ? 'Invited' : `Single sign-on${emailUnverified ? ', unverified address' : ''}`;
 }
 

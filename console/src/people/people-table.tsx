@@ -60,11 +60,11 @@ export function PeopleTable({ ownId, ...context }: TableProps): VNode {
           rows={found.slice(0, shownPeople)}
           columns={{
             Name: (person) => <Name {...person} />,
-            Role: ({ role, disabled, deactivated }) =>
+            Role: ({ role, disabled, deactivated, suspended }) =>
               disabled ? (
                 <span class="badge bad">{deactivated === true ? 'Deactivated' : 'Disabled'}</span>
               ) : (
-                capitalize(role ?? 'no access')
+                capitalize(role ?? (suspended ? 'suspended' : 'no access'))
               ),
             ...(context.teams.length > 0 && { Teams: (person: Api.User) => <Badges names={teamsOf(person)} /> }),
             ...(people.some(({ invited }) => !invited) && {
@@ -98,32 +98,25 @@ function Name(person: Api.User): VNode {
   );
 }
 
-/** Names the keys and webhooks that have more access than their people, and the people whom SCIM may miss. */
+/** Names the suspended people, and the keys and webhooks that have more access than those who set them up. */
 function AccessNotices({ people }: Pick<TableProps, 'people'>): VNode {
-  const holders = people
-    .filter(({ disabled, addressKeys = [] }) => disabled && addressKeys.some(({ status }) => status === 'active'))
-    .map(({ name, email }) => email ?? name);
-  const aboveRole = people.flatMap(({ addressKeys = [], keyIdsAboveRole = [] }) =>
-    addressKeys.filter(({ id }) => keyIdsAboveRole.includes(id)).map(({ name, role }) => `${name} (${role})`),
-  );
+  const suspended = people.filter((person) => person.suspended).map(({ name }) => name);
+  const standIns = people.filter(({ standIn, disabled }) => standIn && !disabled).map(({ name }) => name);
   const known = people.flatMap(({ name, remainingKeys = [] }) => remainingKeys.map((key) => `${key.name} (${name})`));
   const authors = people.filter(({ remainingWebhookIds }) => remainingWebhookIds).map(({ name }) => name);
-  const outdated = people
-    .filter(({ invited, emailOutdated, disabled }) => invited && emailOutdated && !disabled)
-    .map(({ name, email }) => email ?? name);
   const keys = <a href="#/api-keys">API keys</a>;
   return (
     <>
-      {holders.length > 0 && (
+      {suspended.length > 0 && (
         <Notice tone="warn">
-          These people cannot sign in, but the {keys} of their addresses still work: {holders.join(', ')}. Revoke the
-          keys, or disable these people again.
+          Invitations are off, so these people and their {keys} are suspended: {suspended.join(', ')}. They must use
+          single sign-on. To admit guests, set <code>auth.invitations=true</code>.
         </Notice>
       )}
-      {aboveRole.length > 0 && (
+      {standIns.length > 0 && (
         <Notice tone="warn">
-          These {keys} exceed the role that single sign-on gives their holders, and work until they are revoked:{' '}
-          {aboveRole.join(', ')}.
+          These invited administrators will be suspended once an administrator has used single sign-on:{' '}
+          {standIns.join(', ')}.
         </Notice>
       )}
       {known.length > 0 && (
@@ -138,13 +131,6 @@ function AccessNotices({ people }: Pick<TableProps, 'people'>): VNode {
           select Webhooks and keys in their menu.
         </Notice>
       )}
-      {outdated.length > 0 && (
-        <Notice tone="warn">
-          These people follow a SCIM account that no longer has their address, so deactivating another account with that
-          address leaves their access: {outdated.join(', ')}. Disable those who have left, and merge those who were
-          renamed with their new entry.
-        </Notice>
-      )}
     </>
   );
 }
@@ -152,11 +138,10 @@ function AccessNotices({ people }: Pick<TableProps, 'people'>): VNode {
 function Actions({ person, people, teams, setDialog }: Context & { readonly person: Api.User }): VNode {
   const onClose = (): void => setDialog(undefined);
   const props = { person, onClose };
-  const hasAccess = !person.disabled || person.addressKeys?.[0] !== undefined;
   const mayInvite =
     (person.invited ?? person.providerGone) === true &&
     !person.disabled &&
-    session.value.methods?.invitations !== undefined;
+    (session.value.methods?.invitations !== undefined || person.standIn === true);
   const show = (invitation: ShownInvitation): void => setDialog(<InvitationDialog {...invitation} onClose={onClose} />);
   const invite = async (): Promise<void> => {
     if (person.providerGone) setDialog(<InviteAgainDialog {...props} onInvited={show} />);
@@ -176,7 +161,11 @@ function Actions({ person, people, teams, setDialog }: Context & { readonly pers
         },
         person.disabled &&
           !person.deactivated && { label: 'Enable', icon: 'check', onSelect: async () => enable(person) },
-        hasAccess && { label: 'Disable', icon: 'block', onSelect: () => setDialog(<DisableDialog {...props} />) },
+        !person.disabled && {
+          label: 'Disable',
+          icon: 'block',
+          onSelect: () => setDialog(<DisableDialog {...props} />),
+        },
         { label: 'Webhooks and keys', icon: 'key', onSelect: () => setDialog(<IntegrationsDialog {...props} />) },
         {
           label: 'Transfer links',
@@ -223,8 +212,8 @@ function Badges({ names }: { readonly names: readonly string[] }): VNode | null 
 }
 
 async function enable({ id, name, invited }: Api.User): Promise<void> {
-  const { remainingAccess = [] } = await api.updateUser({ id, body: { disabled: false } });
-  const result = invited ? `${name} is enabled, and needs a new invitation` : `${name} can sign in again`;
-  showToast({ text: [result, ...remainingAccess.map(({ message }) => message)].join('; ') });
+  await api.updateUser({ id, body: { disabled: false } });
+  const text = invited ? `${name} is enabled, and needs a new invitation` : `${name} can sign in again`;
+  showToast({ text });
   refreshQueries();
 }

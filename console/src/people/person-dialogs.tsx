@@ -28,9 +28,8 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
   const [role, setRole] = useState<Role>('member');
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const [offer, setOffer] = useState<Api.Holdings>();
-  const [choice, setChoice] = useState<boolean>();
+  const [adopt, setAdopt] = useState(false);
   const isOfPredecessor = offer?.creatorIds[0]?.startsWith('user:') === true;
-  const adopt = choice ?? !isOfPredecessor;
   const run = async (): Promise<void> => {
     const adoptable = offer === undefined ? (await api.getAdoptable({ email })).adoptable : undefined;
     if (adoptable !== undefined) return setOffer(adoptable);
@@ -51,9 +50,9 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
         </p>
         <Checkbox
           label={`Give this to ${name}`}
-          hint="Leave this unselected if the address was someone else’s."
+          hint="Select this only if the address was not someone else’s."
           checked={adopt}
-          onChange={setChoice}
+          onChange={setAdopt}
         />
       </Dialog>
     );
@@ -109,25 +108,15 @@ function useOutcome(onClose: () => void): {
   const [person, setPerson] = useState<Api.User>();
   return {
     outcome: person && <OutcomeDialog person={person} onClose={onClose} />,
-    finish: (user) =>
-      (user.remainingAccess ?? user.changedKeys ?? user.alsoDisabledIds) ? setPerson(user) : onClose(),
+    finish: (user) => (user.remainingAccess ? setPerson(user) : onClose()),
   };
 }
 
 function OutcomeDialog({ person, onClose }: PersonProps): VNode {
-  const { name, remainingAccess, changedKeys = [], alsoDisabledIds } = person;
+  const { remainingAccess } = person;
   return (
-    <Dialog title={remainingAccess ? 'Saved, but some access remains' : `Saved ${name}`} onClose={onClose}>
+    <Dialog title="Saved, but some access remains" onClose={onClose}>
       <Warnings warnings={remainingAccess?.map(({ message }) => message)} />
-      {alsoDisabledIds && (
-        <p>The entry that has the same address without an account at the provider is disabled too.</p>
-      )}
-      {changedKeys.map((key) => (
-        <p key={key.id}>
-          The API key <code>{key.name}</code> now has{' '}
-          {key.role === 'custom' ? `only the grant ${key.grants?.join(', ')}` : `the role ${key.role}`}.
-        </p>
-      ))}
     </Dialog>
   );
 }

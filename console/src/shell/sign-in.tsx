@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { hasReason } from '@shortlink/client/errors.ts';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { hasStatus } from '../state/api.ts';
@@ -11,7 +12,8 @@ import { Field } from '../ui/field.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
 
 export function SignIn({ hasExpired }: { readonly hasExpired: boolean }): VNode {
-  const { oidc, invitations } = useStore(session).methods ?? {};
+  const { methods, error } = useStore(session);
+  const { oidc, invitations } = methods ?? {};
   // The link to the provider contains the current route.
   useStore(route);
   useEffect(() => {
@@ -31,6 +33,7 @@ export function SignIn({ hasExpired }: { readonly hasExpired: boolean }): VNode 
           {hasExpired ? 'Your session has ended. Sign in to continue.' : 'Shorten, find and manage your links.'}
         </p>
       </div>
+      {hasReason(error, 'suspended') && <ErrorNotice error={error} />}
       {invitations && !oidc && (
         <p class="muted">
           Open your invitation, or select <strong>Add device</strong> where you are signed in. An administrator can
@@ -67,7 +70,7 @@ function KeyForm({ isPrimary }: { readonly isPrimary: boolean }): VNode {
     const [pasted = token.trim()] = /sl[ik]_[0-9a-f]{16,24}_[0-9a-f]{64}/.exec(token) ?? [];
     if (pasted.startsWith('sli_')) return location.replace(`#/join/${pasted}`);
     await signIn(pasted).catch((failure: unknown) => {
-      if (!hasStatus(failure, 401)) throw failure;
+      if (!hasStatus(failure, 401) || hasReason(failure, 'suspended')) throw failure;
       setRejected(true);
     });
   });

@@ -172,7 +172,7 @@ export async function signOut(): Promise<void> {
 /** Shows the sign-in page if a request failed because the session expired or was revoked, and leaves a denied team. */
 export function detectSignOut(error: unknown): void {
   if (isTeamDenied(error)) leaveTeam();
-  if (hasStatus(error, 401)) session.set({ ...session.value, status: 'signedOut' });
+  if (hasStatus(error, 401)) session.set({ ...session.value, status: 'signedOut', error });
 }
 
 /** Only decides which controls are shown. The server enforces permissions. */

@@ -44,8 +44,7 @@ export const authOptions = {
   'auth.invitations': {
     field: 'spec.signIn.invitations',
     kind: 'bool',
-    default: true,
-    help: 'Let administrators invite people. If false, invited people have no access until they use single sign-on.',
+    help: 'Let administrators invite people. If it is not set, they can unless oidc.issuer is set. While invitations are off, invited people are suspended.',
   },
   'auth.invitedSessionDays': {
     field: 'spec.signIn.invitedSessionDays',

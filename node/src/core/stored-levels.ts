@@ -63,8 +63,3 @@ export const coldExpiryLevel = 7;
 
 /** The result of `purgeLink`, which is stored for retries, names the link's click series. */
 export const clickResetLevel = 9;
-
-// Stored policy.
-
-/** A cluster with at least this `formedForLevel` has never given anyone the legacy ID of an address. */
-export const personLevel = 9;

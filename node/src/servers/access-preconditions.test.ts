@@ -2,10 +2,11 @@
 // The requests that the access services reject, including those that only concurrent changes can cause.
 import { describe, expect, test, vi } from 'vitest';
 import { belongingsOf } from '../services/people/directory.ts';
-import { holderFieldsOf, predecessorIdsAt, requirePerson } from '../services/people/people.ts';
+import { detachKey } from '../services/people/held-keys.ts';
+import { deletedIdsAt, requirePerson } from '../services/people/people.ts';
 import { profileOf } from '../services/people/profiles.ts';
 import { signIn } from '../services/people/provider-sign-in.ts';
-import { enableUser, storeIfPossible, storePerson } from '../services/people/user-lifecycle.ts';
+import { enableUser } from '../services/people/user-lifecycle.ts';
 import { indexKeysOf, tombstone } from '../services/people/user-record.ts';
 import { principalOfApiKey } from './auth/roles.ts';
 import { actingFor } from './auth/team-principals.ts';
@@ -52,9 +53,9 @@ test.each<[string, Request]>([
 });
 
 test('a personal key cannot become an application key', async () => {
-  const { apiKeys } = fakeServices();
-  const created = await apiKeys.create({ ...key, userId: 'ann' }, options);
-  await expect(apiKeys.update(created.key.id, { isApplication: true }, options)).rejects.toThrow('is a personal key');
+  const api = fakeServices();
+  const created = await api.apiKeys.create({ ...key, userId: 'ann' }, options);
+  await expect(detachKey(api, created.key, options)).rejects.toThrow('is a personal key');
 });
 
 test('a session that was created under a clock far ahead is invalid once the clock is corrected', async () => {
@@ -148,33 +149,25 @@ describe('invitations', () => {
   test('an address that uses single sign-on gets neither a new invitation nor a new name', async () => {
     const api = fakeServices();
     const id = await invite(api);
-    await api.users.record({ ...profile, verifiedAddress: email }, options);
+    const user = await api.users.record({ ...profile, verifiedAddress: email }, options);
     await expect(inviteAgain(api, id)).rejects.toThrow(/sign/);
-    const holder = { ...newUser(api), isKeysOnly: true } as const;
-    await expect(api.invitations.assign(holder, { name: 'A', role: undefined }, options)).rejects.toThrow(/sign/);
+    await expect(api.invitations.assign(user, { name: 'A', role: undefined }, options)).rejects.toThrow(/sign/);
   });
 
   test('a user of a former provider can be invited without an address', async () => {
     const api = fakeServices();
     const { id } = await api.users.record({ ...profile, issuer: 'https://old.example', email: undefined }, options);
     expect(await api.invitations.inviteAgain({ id, role: 'viewer' }, terms, options)).toMatchObject({ userId: id });
-    expect(await predecessorIdsAt(api, undefined, options)).toEqual([]);
+    expect(await deletedIdsAt(api, undefined, options)).toEqual([]);
   });
 });
 
 describe('people', () => {
-  test('a key does not revive its deleted holder', async () => {
-    const api = fakeServices();
-    const user = await api.users.add(newUser(api), options);
-    await api.users.delete(user.id, options);
-    expect(await storeIfPossible(api, { ...user, isKeysOnly: true }, options)).toBe(false);
-  });
-
-  test('storing or enabling an active person keeps their personal keys', async () => {
+  test('enabling an active person keeps their personal keys', async () => {
     const api = fakeServices();
     const { user } = await signIn(api, profile, Infinity);
     await api.apiKeys.create({ ...key, userId: user.id }, options);
-    await enableUser(api, await storePerson(api, user, options), options);
+    await enableUser(api, user, options);
     expect(await api.apiKeys.listPersonal(user.id, options)).toHaveLength(1);
   });
 
@@ -184,33 +177,11 @@ describe('people', () => {
     expect(await users.record({ ...profile, name: 'Other' }, options)).toEqual(disabled);
   });
 
-  test('a former address without duplicates is forgotten', async () => {
-    const api = fakeServices();
-    await signIn(api, profile, Infinity);
-    const { user } = await signIn(api, { ...profile, email: 'new@example.com' }, Infinity);
-    expect(user.otherAddresses).toBeUndefined();
-  });
-
   test('an unverified address gives an account no keys', async () => {
     const api = fakeServices();
     await api.apiKeys.create({ name: 'Ann', role: 'member', creatorId: email }, options);
     const user = await api.users.record({ ...profile, email, isEmailUnverified: true }, options);
     expect((await belongingsOf(api, user, options)).keysEver).toEqual([]);
-  });
-
-  test('a key gets a holder only for an address', async () => {
-    const api = fakeServices();
-    const holderIdOf = async (creatorId: string) => (await holderFieldsOf(api, creatorId, undefined, options)).holderId;
-    expect(await holderIdOf(email)).toBeDefined();
-    expect(await holderIdOf('app')).toBeUndefined();
-  });
-
-  test('a first sign-in becomes the holder of a revoked key', async () => {
-    const api = fakeServices();
-    const created = await api.apiKeys.create({ ...key, creatorId: email }, options);
-    await api.apiKeys.revoke(created.key.id, options);
-    const { user } = await signIn(api, { ...profile, verifiedAddress: email }, Infinity);
-    expect(user.id).toBe(api.users.idOfAddress(email, 1));
   });
 
   test('many users are found with a few reads', async () => {

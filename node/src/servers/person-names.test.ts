@@ -19,6 +19,7 @@ const warning = `"${nobody}" matches no person, so it is a literal creator ID`;
 
 async function addAnn({ users, links }: Pick<GrpcFixture, 'users' | 'links'>): Promise<void> {
   await users.add(users.newInvited(id, 'ann@example.com', 'Ann', 'member'), call);
+  await links.create({ code: 'literal', url: 'https://example.com/', creatorId: nobody }, call);
   await links.create({ code: 'hers', url: 'https://example.com/', creatorId: `user:${id}` }, call);
 }
 
@@ -53,7 +54,7 @@ test('a gRPC watch resolves people in the order of its requests, and warns once'
   await expect.poll(() => replies.flatMap(({ warnings }) => warnings)).toEqual([warning]);
   await expect
     .poll(() => events().flatMap((event) => (event.case === 'changes' ? event.value.changes : [])))
-    .toMatchObject([{ change: { value: { code: 'hers' } } }]);
+    .toMatchObject(['literal', 'hers'].map((code) => ({ change: { value: { code } } })));
   stream.cancel();
 });
 

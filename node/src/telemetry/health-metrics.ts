@@ -20,6 +20,7 @@ export const healthMetrics = {
         'coldExpiry',
         'streamRetention',
         'aliasScan',
+        'keyMigration',
       ],
     },
     help: 'Rounds of a periodic job that failed in whole or in part. The next round repeats the work.',

@@ -40,6 +40,7 @@ export function nodeOptions(settings: Settings, provider: IdentityProvider): Rea
     'links.publicUrl': settings.publicUrl,
     'api.publicUrl': 'http://127.0.0.1',
     'oidc.issuer': `${provider.origin}/${settings.provider}`,
+    'auth.invitations': 'true',
     'oidc.clientId': 'shortlink',
     'oidc.roles': roles.map((role) => `${role}s=${role}`).join(),
     'events.keepDays': '30',

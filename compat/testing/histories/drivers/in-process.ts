@@ -122,7 +122,7 @@ export class InProcess implements Driver {
     const services = servicesOver(this.#dependencies, undefined, this.#shards.eventsKeepMs, {
       keys: this.#keys,
       linkPolicy: linkPolicy(config, this.#shards, (listener) => this.#mapListeners.push(listener)),
-      issuer: config.oidc.issuer,
+      policy: { issuer: config.oidc.issuer, invitations: config.auth.invitations },
       publicUrl,
     });
     this.#domains = services.domains;

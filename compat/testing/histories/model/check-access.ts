@@ -2,6 +2,7 @@
 // Tries every credential that was ever issued, and checks the guarantees about access and ownership.
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '@shortlink/common/assert.ts';
+import { minimumLevel } from '@shortlink/common/levels.ts';
 import type { Caller, Connection, Result } from '../connection.ts';
 import { isLive } from './links.ts';
 import { ownerIdOf, team } from './people.ts';
@@ -46,6 +47,7 @@ export async function checkAccess(world: World, intent: Intent): Promise<void> {
         ? [unexpectedEnd(credential, intent)]
         : [
             excessAccess(credential, seen),
+            beyondHolder(world, credential, seen),
             wrongLinks(world, intent, credential, seen),
             sideEffect(credential, seen, intent),
           ];
@@ -60,7 +62,9 @@ async function checkEntries(world: World): Promise<void> {
   for (const entry of people.entries) {
     const listed = users.find(({ id }) => id === entry.id);
     if (listed === undefined) {
-      world.require(entry.listed?.keysOnly === true, `${entry.name} has disappeared from the list of people`);
+      // Before an upgrade, someone who was never stored ends with their last key.
+      const hadOnlyKeys = entry.listed !== undefined && 'keysOnly' in entry.listed;
+      world.require(hadOnlyKeys, `${entry.name} has disappeared from the list of people`);
       entry.human.removeEntry(entry);
       continue;
     }
@@ -88,6 +92,13 @@ function excessAccess(credential: Credential, seen: Observation): string | undef
     return 'acts for the team without being in it';
   const extra = seen.permissions.filter((permission) => !credential.permissions.includes(permission));
   return extra.length === 0 ? undefined : `has permissions that were withdrawn or never granted: ${extra.join()}`;
+}
+
+function beyondHolder({ connection }: World, { kind, entry }: Credential, seen: Observation): string | undefined {
+  if (kind !== 'held key' || entry === undefined || connection.driver.level < minimumLevel) return undefined;
+  if (entry.isWithdrawn || !entry.human.entries.includes(entry)) return 'has outlasted its person';
+  const extra = seen.permissions.filter((permission) => !entry.permissions.includes(permission));
+  return extra.length === 0 ? undefined : `has permissions that its person lacks: ${extra.join()}`;
 }
 
 function wrongLinks(world: World, { moved }: Intent, credential: Credential, seen: Observation): string | undefined {

@@ -56,7 +56,7 @@ export function ownerIdOf({ id, listed }: Entry): string {
 
 export interface Credential extends Access, Caller {
   /**
-   * A held key was created for a person's address or for `person:…`, and an owner key for `user:ID`. A service key is
+   * A held key was created for a person. Until an upgrade, one for `user:ID` is an owner key instead. A service key is
    * one that the person created for an application.
    */
   kind:
@@ -81,7 +81,7 @@ export interface Credential extends Access, Caller {
   readonly observe: () => Promise<Observation | undefined>;
   /** Set if it can end without a withdrawal: it expires, or depends on a link or a connection. */
   isTemporary?: boolean;
-  /** Set for a held key that has had another role than its holder. */
+  /** Set for a held key that has had another role than its holder before an upgrade. */
   hasOwnRole?: boolean;
   /** The domain to which a report is limited. */
   domain?: string | undefined;

@@ -7,7 +7,7 @@ import { permissionsOf, team } from '../model/people.ts';
 import type { Credential, Role } from '../model/people.ts';
 import type { Steps, Turn } from '../turn.ts';
 import { issue, issueByCaller } from './issue.ts';
-import { ownerNames } from './names.ts';
+import { ownerNames, plainAddress } from './names.ts';
 
 const sharedKinds = ['held key', 'owner key', 'service key'] as const;
 
@@ -35,9 +35,10 @@ async function revokeNamedKeys(turn: Turn): Promise<void> {
   }
 }
 
-/** Sends the request of “Add person” in release 0.6. */
+/** Sends the request of “Add person” in release 0.6, which needs no stored person. */
 async function addressKey(turn: Turn): Promise<void> {
   const { world, connection } = turn;
+  turn.onlyIf(turn.isBeforeUpgrade);
   const human = turn.human(({ offboarded, hasChangedAddress }) => offboarded === undefined && !hasChangedAddress);
   const role = turn.role();
   const isUpperCase = human.entries.length > 0 && turn.flag('upperCase');
@@ -55,17 +56,17 @@ async function addressKey(turn: Turn): Promise<void> {
   world.people.inherit(person, [creatorId]);
   const entry = known ?? human.addEntry(holder.id, role);
   // Until they are invited, a person has the role of their strongest key.
-  if (holder.keysOnly && holder.role === role) Object.assign(entry, person.newAccess(role));
+  if ('keysOnly' in holder && holder.role === role) Object.assign(entry, person.newAccess(role));
   await issue(turn, entry, { ...person.newAccess(role), ...key, kind: 'held key' });
 }
 
 async function keyForPerson(turn: Turn): Promise<void> {
   const entry = turn.entry();
-  const creatorId = turn.option('by', ownerNames(turn, entry));
+  const creatorId = turn.option('by', { ...ownerNames(turn, entry), address: plainAddress(turn, entry) });
   const role = turn.choose('access', ['role', 'role', 'role', 'grants']) === 'role' ? turn.role() : 'grants';
   const key = await createKey(turn, role, creatorId);
-  const kind = creatorId.startsWith('user:') ? 'owner key' : 'held key';
-  if (kind === 'held key' && entry.listed?.keysOnly)
+  const kind = turn.isBeforeUpgrade && creatorId.startsWith('user:') ? 'owner key' : 'held key';
+  if (kind === 'held key' && entry.listed !== undefined && 'keysOnly' in entry.listed)
     entry.permissions = [...new Set([...entry.permissions, ...key.permissions])];
   await issue(turn, entry, { ...key, kind, isBanned: false, isInTeam: entry.human.wasAddedToTeam });
 }
@@ -146,8 +147,8 @@ async function detachKey(turn: Turn): Promise<void> {
     'shortlink api-key detach': [idOf(key)],
   });
   key.kind = 'service key';
-  // It keeps its creator ID, and with it the teams that list this ID.
-  key.isInTeam = true;
+  // It keeps a creator ID that is an address, and with it the teams that list this ID.
+  key.isInTeam = key.seen?.creatorId?.includes('@') === true;
   key.isBanned = false;
   for (const one of turn.world.people.credentials) if (one === key || one.parent === key) one.entry = undefined;
 }

@@ -27,3 +27,8 @@ export function ownerNames(turn: Turn, entry: Entry): Readonly<Record<string, st
     personAddress: address !== undefined && isUnique ? `person:${address}` : undefined,
   };
 }
+
+/** Returns the address, if it selects this entry without `person:`. */
+export function plainAddress(turn: Turn, entry: Entry): string | undefined {
+  return turn.isBeforeUpgrade || sharesAddress(turn, entry) ? undefined : addressOf(entry);
+}

@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { root } from '../connection.ts';
 import { observeCaller } from '../model/check-access.ts';
 import { permissionsOf, takeOver } from '../model/people.ts';
-import type { Entry, Human } from '../model/people.ts';
+import type { Access, Entry, Human } from '../model/people.ts';
 import { isAdmitted, noticesIn } from '../turn.ts';
 import type { Steps, Turn } from '../turn.ts';
 import { userArgument } from './names.ts';
@@ -21,13 +21,16 @@ async function changeRole(turn: Turn): Promise<void> {
     'shortlink user update': [userArgument(turn, entry), '--role', role],
   });
   const before = entry.listed?.role === undefined ? [] : permissionsOf[entry.listed.role];
-  for (const key of people.credentials.filter((one) => one.kind === 'held key' && one.entry === entry)) {
+  const held = people.credentials.filter((one) => one.kind === 'held key' && one.entry === entry);
+  for (const key of turn.isBeforeUpgrade ? held : []) {
     if (key.permissions.join() !== before.join()) key.hasOwnRole = true;
     else if (!key.hasOwnRole) key.permissions = granted;
   }
   for (const one of people.actingAs(entry)) one.permissions = granted;
+  // A held key keeps its own role, which that of its person limits at each use.
+  const limited = new Set<Access>(turn.isBeforeUpgrade ? [] : held);
   for (const one of people.notNamedIn(turn.intent.notices, entry.human, entry))
-    one.permissions = one.permissions.filter((permission) => granted.includes(permission));
+    if (!limited.has(one)) one.permissions = one.permissions.filter((permission) => granted.includes(permission));
 }
 
 function withdraw({ world: { people }, intent }: Turn, human: Human, target?: Entry): void {
@@ -79,6 +82,8 @@ async function disableDuringRequest(turn: Turn): Promise<void> {
 /** No administrator sees the response of SCIM, so what remains must be named in the list of people. */
 async function deactivate(turn: Turn): Promise<void> {
   const { human } = turn.entry();
+  // Only an account that becomes inactive deactivates the guest at its address.
+  if (human.isInvitedWithoutAccount) await patchAccount(turn, human, { active: true });
   await patchAccount(turn, human, { active: false });
   const { users } = await turn.connection.asRoot('listUsers', { addressKeys: true });
   turn.intent.notices = noticesIn(users).join(' ');

@@ -46,17 +46,17 @@ async function leaveTeam(turn: Turn): Promise<void> {
   if (!turn.intent.notices.includes('group')) entry.hasGroup = false;
 }
 
-/** Replaces the members with one address, which is also the creator ID of everyone who has had it. */
+/** Replaces the members with one person. Before an upgrade, their address is also the creator ID of their keys. */
 async function setTeam(turn: Turn): Promise<void> {
-  const { address } = turn.human();
+  const entry = turn.entry();
+  const member = turn.isBeforeUpgrade ? entry.human.address : ownerIdOf(entry);
   turn.actAsAnyone('administer');
   await turn.send({
-    setTeam: { name: team, body: { groups: [team], members: [address], adopt: true } },
-    'shortlink team set': [team, '--group', team, '--member', address, '--adopt'],
+    setTeam: { name: team, body: { groups: [team], members: [member], adopt: true } },
+    'shortlink team set': [team, '--group', team, '--member', member, '--adopt'],
   });
   emptyTeam(turn);
-  for (const human of turn.world.people.humans)
-    if (human.address === address || human.firstAddress === address) admitToTeam(turn, human);
+  admitToTeam(turn, entry.human);
 }
 
 async function deleteTeam(turn: Turn): Promise<void> {
@@ -166,19 +166,18 @@ async function transferAll(turn: Turn): Promise<void> {
   turn.accept(result);
 }
 
-/** Uses `person:ADDRESS` although several entries have that address. Only a list may accept it, with a warning. */
+/** Uses `person:ADDRESS` although several entries have that address. Nothing may accept it. */
 async function nameSeveralPeople(turn: Turn): Promise<void> {
   const { human } = turn.entry(
     (entry) => sharesAddress(turn, entry) && entry.human.entries.filter((one) => addressOf(one)).length > 1,
   );
   const name = `person:${human.address}`;
-  const { route } = await turn.send({
+  await turn.send({
     createApiKey: { body: { name: turn.name, role: 'member', creatorId: name } },
     setTeam: { name: turn.name, body: { members: [name] } },
     putBan: { kind: 'owner', value: name },
   });
-  const isWarned = route === 'setTeam' && turn.intent.notices.includes('several people');
-  turn.world.require(isWarned, `${name} was accepted, although it names several people`);
+  turn.world.require(false, `${name} was accepted, although it names several people`);
 }
 
 export const ownerSteps = {

@@ -10,10 +10,21 @@ export async function restart({ world, connection }: Turn, changes: Partial<Sett
 }
 
 async function upgrade(turn: Turn): Promise<void> {
-  const { connection } = turn;
+  const { connection, intent, isBeforeUpgrade, world } = turn;
   turn.onlyIf(connection.driver.upgrade !== undefined);
   connection.disconnect();
   await connection.driver.upgrade?.();
+  if (!isBeforeUpgrade || turn.isBeforeUpgrade) return;
+  // This stores the holders of keys, which the migration would otherwise do a moment later.
+  await connection.asRoot('listApiKeys', {});
+  // From now on, every key of a person depends on them.
+  for (const key of world.people.credentials) {
+    const { kind, entry } = key;
+    if ((kind !== 'held key' && kind !== 'owner key') || entry === undefined) continue;
+    key.kind = 'held key';
+    intent.affected.add(entry.human);
+    if (entry.isWithdrawn || !entry.human.entries.includes(entry)) world.people.revoke(key);
+  }
 }
 
 async function changePreset(turn: Turn): Promise<void> {

@@ -6,6 +6,7 @@ import type { Result } from '../connection.ts';
 import { observeRequest } from '../model/check-access.ts';
 import { Human, permissionsOf, team } from '../model/people.ts';
 import type { Entry, Role } from '../model/people.ts';
+import { isAdmitted } from '../turn.ts';
 import type { Steps, Turn } from '../turn.ts';
 import { issue } from './issue.ts';
 import { userArgument } from './names.ts';
@@ -109,11 +110,6 @@ function entryOfAccount(turn: Turn, human: Human, id: string, role: Role): Entry
   // An account whose address is reported as unverified may be anyone's, so offboarding cannot anticipate it.
   entry.isWithdrawn = invited?.isWithdrawn === true && human.verified !== 'false';
   entry.isBanned = isVerified && human.staysBanned;
-  if (isVerified && turn.hasRelease('0.8')) {
-    const keyHolder = human.formerEntries.at(-1);
-    for (const link of world.links.all)
-      if (keyHolder?.isWithdrawn === false && link.entry === keyHolder) link.entry = entry;
-  }
   return entry;
 }
 
@@ -162,11 +158,10 @@ export async function patchAccount(turn: Turn, human: Human, value: object): Pro
   );
 }
 
+/** The provider renames an account. The address of a guest is changed by an administrator, with a merge. */
 async function changeAddress(turn: Turn): Promise<void> {
-  const { human } = turn.entry();
+  const { human } = turn.entry((one) => isAdmitted(one) && one.human.entries.every(({ provider }) => provider));
   const address = `${turn.name}@example.com`;
-  // Only an active account stands for the person who is invited at its address. Anyone else there may be a successor.
-  if (human.isInvitedWithoutAccount) await patchAccount(turn, human, { active: true });
   await patchAccount(turn, human, { userName: address });
   human.address = address;
 }

@@ -4,16 +4,15 @@ import type { OwnerKind } from '@shortlink/client/owners.ts';
 import { OwnerResolver } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import { parseOwner } from '@shortlink/common/owner-names.ts';
 import { printWarnings } from '../output/print-warnings.ts';
 import { clientOf } from './api-client.ts';
 import type { Api } from './api-client.ts';
 
 interface OwnerCheck {
   readonly kinds?: readonly OwnerKind[];
-  /** Accepts an unknown creator ID, unless it resembles a known owner or has the prefix of a team or user. */
+  /** Accepts an unknown creator ID, unless it resembles a known owner or has the form of a team or person. */
   readonly mayBeNew?: boolean;
-  /** Rejects a team or user that matches nobody and owns no link, because the command would replace a file or deliver nothing. */
-  readonly mustExist?: boolean;
   /** Events identify an API key by its name, not by its creator ID. */
   readonly isActor?: boolean;
   /** The command prints the warnings of its response, in which the node reports a person's address. */
@@ -27,27 +26,23 @@ export async function checkOwners(
   api: Api,
   io: Io,
   owners: readonly (string | undefined)[],
-  { kinds, mayBeNew = false, mustExist = false, isActor = false, printsWarnings = false }: OwnerCheck = {},
+  { kinds, mayBeNew = false, isActor = false, printsWarnings = false }: OwnerCheck = {},
 ): Promise<void> {
   const texts = new Set(owners.flatMap((text) => text || []));
   if (texts.size === 0) return;
-  let rejection: string | undefined;
   try {
     const client = clientOf({ ...api, timeoutMs: Math.min(api.timeoutMs, timeoutMaxMs) });
     for (const { name, known, candidates, problem } of await new OwnerResolver(client, kinds).resolve(
       [...texts],
       'none',
     )) {
-      const isFreeForm = !/^(?:team|user|person):/.test(name);
-      if (mayBeNew && !known && isFreeForm) continue;
+      if (mayBeNew && !known && parseOwner(name).kind === 'literal') continue;
       if (isActor && candidates.some(({ keyName }) => keyName === name)) continue;
       if (printsWarnings && candidates.some(({ email }) => email?.toLowerCase() === name.toLowerCase())) continue;
-      if (mustExist && !known && !isFreeForm) rejection ??= problem;
-      else if (problem !== undefined) printWarnings(io, { warnings: [problem] });
+      if (problem !== undefined) printWarnings(io, { warnings: [problem] });
     }
   } catch (error) {
     // The command's own requests report an outage or a rejected token.
     if (!(error instanceof CliError)) throw error;
   }
-  if (rejection !== undefined) throw new CliError('usage', rejection);
 }

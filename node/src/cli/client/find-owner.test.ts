@@ -17,10 +17,10 @@ test('names resolve to their owners, also if they need several requests', async 
   expect(owners.at(-1)?.problem).toContain(`use user:${userId}`);
   expect(await findOwner(api, email)).toBe(`user:${userId}`);
   expect(await requireUserId(api, ' ANN@example.com')).toBe(userId);
-  await api.createApiKey({ body: { name: 'laptop', role: 'member', creatorId: 'Ann@example.com' } });
+  await api.createApiKey({ body: { name: 'laptop', role: 'member', creatorId: 'Ann@example.com', application: true } });
   expect(await findBanScope(api, [`user:${userId}`])).toEqual({
-    spellings: ['Ann@example.com'],
-    uncovered: [],
+    spellings: [],
+    uncovered: ['Ann@example.com'],
     isPerson: true,
   });
 });

@@ -4,6 +4,7 @@ import { findPeople, OwnerResolver } from '@shortlink/client/owners.ts';
 import type { FoundPerson } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import { isPersonName, parseOwner } from '@shortlink/common/owner-names.ts';
 import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { printWarnings } from '../output/print-warnings.ts';
 import { isForbidden } from './api-client.ts';
@@ -15,8 +16,7 @@ import { isForbidden } from './api-client.ts';
  * @throws CliError unless the address identifies one user
  */
 export async function findOwner(client: Methods, text: string, among?: readonly string[]): Promise<string> {
-  if (text.startsWith('person:'))
-    return (await new OwnerResolver(client).resolve([text], 'none'))[0]?.creatorId ?? text;
+  if (isPersonName(text)) return (await new OwnerResolver(client).resolve([text], 'none'))[0]?.creatorId ?? text;
   const user = await findUser(client, text, among);
   // The keys of one address can spell their creator IDs differently.
   const isOfKey =
@@ -42,7 +42,7 @@ export async function selectOwner(client: Methods, text: string, among?: readonl
   const [match] = await new OwnerResolver(client, ['person']).resolve([text], 'none');
   const people = match?.candidates ?? [];
   const person = people.find(({ creatorId }) => creatorId === owner);
-  const others = people.filter((one) => one !== person && !one.keysOnly && one.creatorIds?.includes(text));
+  const others = people.filter((one) => one !== person && one.creatorIds?.includes(text));
   if (owner === text) {
     const hasMoved =
       text.includes('@') && person?.email !== undefined && normalAddress(person.email) !== normalAddress(text);
@@ -55,7 +55,7 @@ export async function selectOwner(client: Methods, text: string, among?: readonl
   }
   return {
     owner,
-    literal: text.startsWith('person:') || others.length > 0 ? [] : [text],
+    literal: isPersonName(text) || others.length > 0 ? [] : [text],
     personIds: person?.creatorIds ?? [],
     warnings: others.map(
       ({ userId, email = userId }) =>
@@ -85,14 +85,13 @@ export async function findUser(
   });
   const people = all.filter((user) => among?.includes(creatorIdOf(user)) !== false);
   if (id !== undefined) return people[0];
-  const matches = selectedAmong(people);
-  const ids = matches.map((user) => `${userPrefix}${user.id}`);
+  const ids = people.map((user) => `${userPrefix}${user.id}`);
   if (ids.length > 1)
     throw new CliError('usage', `several users have the address ${text}; specify one of: ${ids.join(', ')}`);
   // Some providers let people enter any address.
-  if (matches[0]?.emailUnverified === true)
+  if (people[0]?.emailUnverified === true)
     throw new CliError('usage', `the provider has not verified ${text}; if it is the right person, specify ${ids[0]}`);
-  return matches[0];
+  return people[0];
 }
 
 /** @throws CliError unless the text is a user ID, or the email address of exactly one user */
@@ -100,7 +99,7 @@ export async function requireUserId(client: Methods, given: string): Promise<str
   const text = given.trim().toLowerCase();
   const id = idIn(text);
   if (id !== undefined) return id;
-  const ids = selectedAmong(await peopleNamed(client, text)).map((user) => user.id);
+  const ids = (await peopleNamed(client, text)).map((user) => user.id);
   if (ids.length > 1)
     throw new CliError(
       'usage',
@@ -113,21 +112,12 @@ export async function requireUserId(client: Methods, given: string): Promise<str
 }
 
 export async function peopleNamed(client: Methods, text: string): Promise<readonly FoundPerson[]> {
-  return findPeople(client, idIn(text) ?? text.trim().replace(/^person:/, ''));
+  const name = parseOwner(text.trim());
+  return findPeople(client, idIn(text) ?? ('address' in name ? name.address : text));
 }
 
 /** Returns the user ID in `ID`, `user:ID` or `person:ID`. */
 export function idIn(text: string): string | undefined {
-  return userIdOf(userPrefix + text.replace(/^(?:user|person):/, ''));
-}
-
-/**
- * Returns the people whom an address selects. Someone who has lost it counts only if nobody has it now. A single sign-on
- * user also stands for the keys of their address, because offboarding that user revokes them.
- */
-export function selectedAmong(named: readonly FoundPerson[]): readonly FoundPerson[] {
-  const current = named.filter(({ emailOutdated }) => !emailOutdated);
-  const matches = current.length > 0 ? current : named;
-  const coversKeys = matches.some(({ invited, emailUnverified }) => !invited && !emailUnverified);
-  return coversKeys ? matches.filter(({ keysOnly }) => !keysOnly) : matches;
+  const name = parseOwner(text);
+  return 'id' in name ? name.id : userIdOf(userPrefix + text);
 }

@@ -32,7 +32,7 @@ import type { Principal, SignedTokens } from './principals.ts';
 
 type Rejection =
   /** `isExpired` means that the client can fix the rejection by renewing its signed token. */
-  | { readonly kind: 'unauthenticated'; readonly isExpired?: true }
+  | { readonly kind: 'unauthenticated'; readonly isExpired?: true; readonly suspension?: string }
   | { readonly kind: 'forbidden'; readonly missing: Scope | Permission | { readonly team: string } };
 
 export type AuthResult = { readonly kind: 'granted'; readonly actor: Caller } | Rejection;
@@ -54,6 +54,8 @@ export interface Authenticator {
   authorize(credentials: Credentials, required: readonly Permission[]): AuthResult;
   /** Returns undefined if the credentials are invalid or expired. */
   principalOf(credentials: Credentials): Principal | undefined;
+  /** Returns the error for credentials that `principalOf` rejects. */
+  rejectionOf(credentials: Credentials): ServiceError;
   /**
    * Returns the current principals of the user, key or static tokens with this principal ID: none if it has lost access.
    * A user who has not signed in for `oidc.keyGraceDays` is included, as are their keys.
@@ -100,6 +102,7 @@ export function newAuthenticator(
         team === undefined
           ? principal
           : { ...principal, creatorId: teamNameOf(teamPrefix + team) && teamPrefix + team },
+      rejectionOf: () => missingToken(),
       issuersOf: async () => [],
       staticGrants: () => [],
       charge: () => undefined,
@@ -112,7 +115,10 @@ export function newAuthenticator(
     findMissing: (principal: Principal) => Scope | Permission | undefined,
   ): AuthResult => {
     const principal = resolver.resolve(credentials);
-    if (principal === undefined) return { kind: 'unauthenticated' };
+    if (principal === undefined) {
+      const suspension = resolver.suspensionOf(credentials);
+      return { kind: 'unauthenticated', ...(suspension !== undefined && { suspension }) };
+    }
     if (principal.isExpired) return { kind: 'unauthenticated', isExpired: true };
     if (principal.deniedTeam !== undefined) return { kind: 'forbidden', missing: { team: principal.deniedTeam } };
     const missing = findMissing(principal);
@@ -127,6 +133,7 @@ export function newAuthenticator(
       const principal = resolver.resolve(credentials);
       return principal?.isExpired === true ? undefined : principal;
     },
+    rejectionOf: (credentials) => missingToken(resolver.suspensionOf(credentials)),
     issuersOf: async (id) => resolver.loadIssuers(id),
     staticGrants: () => (tokens?.() ?? []).flatMap(({ grants = [] }) => grants),
     charge: (credentials) => charge(limiter, resolver.resolve(credentials)),
@@ -157,7 +164,7 @@ export function keepLoaded(
 }
 
 export function errorOfRejection(rejection: Rejection): ServiceError {
-  if (rejection.kind === 'unauthenticated') return missingToken();
+  if (rejection.kind === 'unauthenticated') return missingToken(rejection.suspension);
   const { missing } = rejection;
   if (typeof missing === 'string') return missingScope(missing);
   return 'team' in missing ? notMember(missing.team) : missingGrant(missing);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides what an authenticated principal may do. All listeners share these checks and their error messages.
-import { read } from '@shortlink/api/permissions.ts';
+import { read, write } from '@shortlink/api/permissions.ts';
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { sessionCredential } from '../../services/events/session-credential.ts';
@@ -56,8 +56,14 @@ export function callerOf(principal: Principal): Caller {
   };
 }
 
-export function viewerOf({ scope, isAuditor, user }: Principal): Viewer {
-  return { seesPeople: scope === 'admin' || isAuditor === true, userId: user?.id };
+export function viewerOf({ scope, isAuditor, user, signedId, may }: Principal): Viewer {
+  const seesColleagues = signedId === undefined && may(allLinks);
+  return { seesPeople: scope === 'admin' || isAuditor === true, seesColleagues, userId: user?.id };
+}
+
+/** Whether a principal may transfer links to anyone. Members and contributors can choose only themselves and their teams. */
+export function mayListColleagues({ signedId, may }: Principal): boolean {
+  return signedId === undefined && may(write('links', 'all'));
 }
 
 /** Identifies a credential in the audit log. A session or signed token follows the ID of its parent. */
@@ -71,7 +77,8 @@ export function authenticationDisabled(feature: string): ServiceError {
   return new ServiceError('preconditionFailed', message);
 }
 
-export function missingToken(): ServiceError {
+export function missingToken(suspension?: string): ServiceError {
+  if (suspension !== undefined) return new ServiceError('unauthenticated', suspension, { reason: 'suspended' });
   const message =
     'the token is missing, invalid, expired or revoked; send a valid token as "Authorization: Bearer TOKEN"';
   return new ServiceError('unauthenticated', message);

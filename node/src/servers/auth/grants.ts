@@ -5,8 +5,8 @@ import type { Permission } from '@shortlink/api/permissions.ts';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
 import { cacheNamePattern } from '@shortlink/common/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { isPersonName, literalWarning } from '@shortlink/common/owner-names.ts';
 import { normalizeCode } from '../../services/links/fields/link-codes.ts';
-import { isPersonName, literalWarning } from '../../services/people/person-names.ts';
 import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
 import { coversRooms } from './room-permissions.ts';
 

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resolves each kind of credential to its principal.
 import { hash } from 'node:crypto';
-import { teamNameOf } from '@shortlink/common/team-names.ts';
+import type { Role } from '@shortlink/common/roles.ts';
 import { revocationLimits } from '@shortlink/common/token-id.ts';
 import { userIdOf } from '@shortlink/common/user-ids.ts';
 import { apiKeyPrefix } from '../../services/people/api-keys.ts';
 import type { ApiKey, ApiKeys } from '../../services/people/api-keys.ts';
-import { idOfToken } from '../../services/people/secrets.ts';
 import type { Session, Sessions } from '../../services/people/sessions.ts';
+import { keySuspension, loadHolder, personSuspension } from '../../services/people/suspensions.ts';
 import type { Teams } from '../../services/people/teams.ts';
 import type { Users } from '../../services/people/users.ts';
 import { notReady } from '../../services/shared/find-shard.ts';
+import { idOfToken } from '../../services/shared/secrets.ts';
 import { bearerTokenOf } from './credentials.ts';
 import type { Credentials, TokenEntry } from './credentials.ts';
 import { limitedPrincipal, rememberedMs, scopedPrincipal, unforgedIdentity } from './principals.ts';
@@ -18,7 +19,7 @@ import type { Principal, SignedTokens } from './principals.ts';
 import { principalOfApiKey } from './roles.ts';
 import type { SignedToken } from './signed-token.ts';
 import { withSelectedTeam } from './team-principals.ts';
-import { principalOfPersonalKey, principalOfUser } from './user-principals.ts';
+import { limitedTo, principalOfPersonalKey, principalOfUser } from './user-principals.ts';
 
 export interface StoredCredentials {
   readonly apiKeys: ApiKeys;
@@ -61,7 +62,7 @@ export const certificatePrincipal = scopedPrincipal({ name: 'client certificate'
 export class PrincipalResolver {
   readonly #sources: Sources;
   readonly #bearers = new WeakMap<Credentials, Bearer>();
-  readonly #keyPrincipals = new WeakMap<ApiKey, Principal>();
+  readonly #keyPrincipals = new WeakMap<ApiKey, { readonly limit: Role; readonly principal: Principal }>();
   #index: TokenIndex | undefined;
 
   constructor(sources: Sources) {
@@ -83,6 +84,29 @@ export class PrincipalResolver {
     const principal = this.#resolveOwn(credentials);
     if (principal === undefined || credentials.team === undefined) return principal;
     return withSelectedTeam(this.#sources.stored()?.teams, credentials.team, principal);
+  }
+
+  /** Explains why a valid key or session is rejected. Other credentials get no explanation, so that guesses reveal nothing. */
+  suspensionOf(credentials: Credentials): string | undefined {
+    const stored = this.#sources.stored();
+    if (stored === undefined) return undefined;
+    const ofKey = (id: string | undefined): string | undefined => {
+      const key = id === undefined ? undefined : stored.apiKeys.active(id);
+      const cause = key && keySuspension(stored, key);
+      return cause && `the key is suspended: ${cause}`;
+    };
+    const bearer = this.#bearerOf(credentials);
+    if (bearer !== undefined) {
+      const { apiKeyId: id } = bearer;
+      return id !== undefined && stored.apiKeys.hasToken(id, bearer.hash) ? ofKey(id) : undefined;
+    }
+    const session = credentials.session === undefined ? undefined : stored.sessions.verify(credentials.session);
+    const userId = userIdOf(session?.parentId);
+    if (session === undefined || userId === undefined) return ofKey(apiKeyIdOf(session?.parentId));
+    const user = stored.users.peek(userId);
+    const isValid = user !== undefined && session.isParent(hash('sha256', user.invited?.sessionEpoch ?? ''));
+    const cause = isValid ? personSuspension(stored.users, user) : undefined;
+    return cause && `your access is suspended: ${cause}`;
   }
 
   /** Resolves a principal ID without a credential. It does not matter how long ago a user signed in. */
@@ -132,11 +156,25 @@ export class PrincipalResolver {
     const stored = this.#sources.stored();
     const key = id === undefined ? undefined : stored?.apiKeys[lookup](id);
     if (stored === undefined || key === undefined) return undefined;
-    if (key.userId !== undefined)
-      return principalOfPersonalKey(stored, key, key.userId, { ignoresAbsence: lookup === 'active' });
-    if (stored.users.keyHolders.hasLostRole(stored.apiKeys.holderIdOf(key))) return undefined;
-    if (!this.#keyPrincipals.has(key)) this.#keyPrincipals.set(key, principalOfApiKey(key));
-    return this.#keyPrincipals.get(key);
+    const userId = key.userId ?? stored.apiKeys.holderIdOf(key);
+    if (userId === undefined) return stored.apiKeys.isUnbound(key) ? undefined : this.#ofKeyWithin(key, 'admin');
+    const ignoresAbsence = lookup === 'active';
+    const user = stored.users.peek(userId);
+    const role = user && stored.users.roleOf(user);
+    if (user === undefined || role === undefined || keySuspension(stored, key, { ignoresAbsence }) !== undefined)
+      return undefined;
+    const principal =
+      key.userId === undefined ? this.#ofKeyWithin(key, role) : principalOfPersonalKey(stored, key, userId);
+    const untilMs = ignoresAbsence ? Infinity : (stored.users.keysValidUntilMs(user) ?? 0);
+    return principal && untilMs < principal.expiresAtMs ? { ...principal, expiresAtMs: untilMs } : principal;
+  }
+
+  #ofKeyWithin(key: ApiKey, limit: Role): Principal {
+    const cached = this.#keyPrincipals.get(key);
+    if (cached?.limit === limit) return cached.principal;
+    const principal = principalOfApiKey(limitedTo(key, limit));
+    this.#keyPrincipals.set(key, { limit, principal });
+    return principal;
   }
 
   #ofSession(token: string): Principal | undefined {
@@ -235,20 +273,13 @@ async function loadParent(stored: StoredCredentials, id: string | undefined): Pr
   await (userId === undefined ? loadKey(stored, apiKeyIdOf(id)) : stored.users.load(userId));
 }
 
-/** Also loads the holder of an address key, or the user and team of a personal key. */
-function loadKey({ apiKeys, users, teams }: StoredCredentials, id: string | undefined): Promise<void> | undefined {
+/** Also loads the key's person, and the team of a personal key. */
+function loadKey(stored: StoredCredentials, id: string | undefined): Promise<void> | undefined {
   if (id === undefined) return undefined;
-  const loadHolder = async (key: ApiKey | undefined): Promise<void> => {
-    if (key === undefined) return;
-    const holderId = apiKeys.holderIdOf(key);
-    if (holderId !== undefined) await users.keyHolders.load(holderId);
-    if (key.userId === undefined) return;
-    const team = teamNameOf(key.creatorId);
-    await Promise.all([users.load(key.userId), team && teams.load(team)]);
-    // The key may be newer than the cached user.
-    if (principalOfPersonalKey({ users, teams }, key, key.userId) === undefined) await users.load(key.userId, 'reload');
-  };
-  return apiKeys.load(id).then(async () => loadHolder(apiKeys.peek(id)));
+  return stored.apiKeys.load(id).then(async () => {
+    const key = stored.apiKeys.active(id);
+    if (key !== undefined) await loadHolder(stored, key);
+  });
 }
 
 function principalOfEntry(entry: TokenEntry): Principal {

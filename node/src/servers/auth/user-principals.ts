@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// The principals of users. Their sessions and personal keys have the role that the user has now.
+// The principals of users. Their sessions and personal keys have the role that the user has now, and their held keys at most that.
+import type { Role } from '@shortlink/common/roles.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { ApiKey } from '../../services/people/api-keys.ts';
+import { commonRole, readOwnGrant } from '../../services/people/role-limits.ts';
 import type { Teams } from '../../services/people/teams.ts';
 import type { User, Users } from '../../services/people/users.ts';
+import { formatGrant, parseGrant } from './grants.ts';
 import type { Principal } from './principals.ts';
 import { principalOfApiKey } from './roles.ts';
 import { actingFor } from './team-principals.ts';
@@ -31,24 +34,36 @@ export function principalOfUser(users: Users, userId: string): Principal | undef
   return principals.get(user);
 }
 
-/** Returns undefined if the key's user has no access, has not signed in for too long, or has left the key's team. */
+/** The key must not be suspended. */
 export function principalOfPersonalKey(
   { users, teams }: { readonly users: Users; readonly teams: Teams },
   key: ApiKey,
   userId: string,
-  { ignoresAbsence = false } = {},
 ): Principal | undefined {
-  const [user, principal] = [users.peek(userId), principalOfUser(users, userId)];
-  const untilMs = ignoresAbsence ? Infinity : user && users.keysValidUntilMs(user);
-  if (principal === undefined || untilMs === undefined) return undefined;
+  const principal = principalOfUser(users, userId);
+  if (principal === undefined) return undefined;
   const { id, expiresAtMs, requestsPerMinute } = principalOfApiKey(key);
-  const own = {
-    ...principal,
-    id,
-    signInMethod: undefined,
-    requestsPerMinute,
-    expiresAtMs: Math.min(expiresAtMs, untilMs),
-  };
+  const own = { ...principal, id, signInMethod: undefined, requestsPerMinute, expiresAtMs };
   const team = teamNameOf(key.creatorId);
   return team === undefined ? own : actingFor(teams, team, own);
+}
+
+/** Returns a held key with only the permissions that its holder's role also has. */
+export function limitedTo(key: ApiKey, limit: Role): ApiKey {
+  const { role, grants = [], creatorId } = key;
+  if (limit === 'admin') return key;
+  if (role !== 'custom') {
+    const common = commonRole(role, limit);
+    return common === undefined
+      ? { ...key, role: 'custom', grants: [readOwnGrant(creatorId)] }
+      : { ...key, role: common };
+  }
+  const { may } = principalOfApiKey({ ...key, role: limit });
+  const kept = grants
+    .flatMap((text) => parseGrant(text) ?? [])
+    .map((grant) =>
+      grant.item === 'links' && !may(grant) ? { ...grant, item: 'owner' as const, value: creatorId } : grant,
+    )
+    .filter(may);
+  return { ...key, grants: kept.map(formatGrant) };
 }

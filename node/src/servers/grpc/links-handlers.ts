@@ -217,7 +217,7 @@ function linksCalls(links: LinksService, owners: Owners, shortUrls: ShortUrls) {
     ) => {
       const limit = pageSize === 0 ? defaultPageSize : pageSize;
       const query = {
-        creatorId: await ownerIdFor(owners, creatorId, { deadlineMs, actor, isFilter: true }),
+        creatorId: await ownerIdFor(owners, creatorId, 'filter', { deadlineMs, actor }),
         limit,
         cursor: textOf(pageToken),
         maxBytes:
@@ -238,7 +238,7 @@ function linksCalls(links: LinksService, owners: Owners, shortUrls: ShortUrls) {
 
 function findCall(links: LinksService, owners: Owners, shortUrls: ShortUrls) {
   return async ({ externalId, creatorId: given }: FindLinkRequest, deadlineMs: number, actor: Caller) => {
-    const creatorId = given === '' ? undefined : await ownerIdFor(owners, given, { deadlineMs, actor, isFilter: true });
+    const creatorId = given === '' ? undefined : await ownerIdFor(owners, given, 'filter', { deadlineMs, actor });
     const options = { deadlineMs, actor, ifCreator: actor.owner };
     const { link, removal } = await links.find({ externalId, creatorId }, options);
     return create(FindLinkResponseSchema, { link: linkMessage(link, shortUrls), expired: removal === 'expired' });

@@ -3,24 +3,20 @@
 // own text by then, so this applies only to clients that may read all links.
 import { defined } from '@shortlink/common/assert.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { isPersonName, literalWarning, mayNamePerson } from '@shortlink/common/owner-names.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinksService } from '../../services/links/links.ts';
-import type { Owners } from '../../services/people/owners.ts';
-import { isPersonName, literalWarning, namesPerson } from '../../services/people/person-names.ts';
+import type { Owners, OwnerUse } from '../../services/people/owners.ts';
 import type { WriteOptions } from '../../services/shared/dependencies.ts';
 import { asServiceError } from '../../services/shared/result-errors.ts';
 
 /** @throws ServiceError */
-export async function ownerIdFor(
-  owners: Owners,
-  text: string,
-  options: WriteOptions & { readonly isFilter?: true },
-): Promise<string> {
+export async function ownerIdFor(owners: Owners, text: string, use: OwnerUse, options: WriteOptions): Promise<string> {
   const viewer = options.actor?.viewer;
   const { creatorId, warning } =
     viewer === undefined
       ? { creatorId: text, warning: isPersonName(text) ? literalWarning(text) : undefined }
-      : await owners.resolveIfAvailable(text, { ...options, viewer });
+      : await owners.resolve(text, use, { ...options, viewer });
   if (warning !== undefined) options.actor?.warnings?.push(warning);
   return creatorId;
 }
@@ -29,10 +25,10 @@ export async function ownerIdFor(
 export function batchResolver(owners: Owners): <T extends NewLink>(link: T, options: WriteOptions) => Promise<T> {
   const lookups = new Map<string, Promise<string>>();
   return async (link, options) => {
-    if (link.creatorId === undefined || !namesPerson(link.creatorId)) return link;
+    if (link.creatorId === undefined || !mayNamePerson(link.creatorId)) return link;
     // A batch can have the requests of several callers.
     const key = JSON.stringify([link.creatorId, options.actor?.viewer, options.actor?.creatorId]);
-    const lookup = lookups.get(key) ?? ownerIdFor(owners, link.creatorId, options);
+    const lookup = lookups.get(key) ?? ownerIdFor(owners, link.creatorId, 'link', options);
     lookups.set(key, lookup);
     return { ...link, creatorId: await lookup };
   };
@@ -40,7 +36,7 @@ export function batchResolver(owners: Owners): <T extends NewLink>(link: T, opti
 
 /** Returns a service whose creates resolve owners. Requests that name no person take the same path as without it. */
 export function resolvingCreates(links: LinksService, owners: Owners): LinksService {
-  const needsLookup = ({ creatorId }: NewLink): boolean => creatorId !== undefined && namesPerson(creatorId);
+  const needsLookup = ({ creatorId }: NewLink): boolean => creatorId !== undefined && mayNamePerson(creatorId);
   return {
     ...links,
     create: async (link, options) =>

@@ -3,11 +3,11 @@
 import { create } from '@bufbuild/protobuf';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
+import { isPersonName } from '@shortlink/common/owner-names.ts';
 import { WatchRequestSchema, WatchResponseSchema } from '@shortlink/proto/watch.ts';
 import type { AddWatch, WatchResponse, WatchService as WatchContract } from '@shortlink/proto/watch.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import type { Owners } from '../../services/people/owners.ts';
-import { isPersonName } from '../../services/people/person-names.ts';
 import { checkInterest } from '../../services/watch/interest.ts';
 import { stuckAfterMs } from '../../services/watch/watch.ts';
 import type { Watch } from '../../services/watch/watch.ts';
@@ -124,7 +124,7 @@ class WatchStream implements OpenStream {
     this.#isResolving = true;
     this.#call.pause();
     try {
-      const { creatorIds, warnings } = await this.#owners.resolveNames(request.creators, options);
+      const { creatorIds, warnings } = await this.#owners.resolveNames(request.creators, 'filter', options);
       if (!this.#isClosed) this.#add(watchId, { ...request, creators: creatorIds }, bytes, [...warnings]);
     } finally {
       this.#isResolving = false;

@@ -172,8 +172,8 @@ export class ApiServer {
       isPage || skipsPreflight,
     );
     const credentials = { authorization, hasClientCertificate, team, session: sessionTokenOf(message.headers) };
-    const { authenticator, singleSignOn, clock, timeoutMs, acks, links, owners } = this.#options;
-    const authentication = new RequestAuthentication(authenticator, credentials, singleSignOn?.keyGraceDays);
+    const { authenticator, clock, timeoutMs, acks, links, owners } = this.#options;
+    const authentication = new RequestAuthentication(authenticator, credentials);
     served.authentication = authentication;
     const body = new RequestBody(served);
     const request = {

@@ -8,6 +8,7 @@ import { signedIn } from '../testing/signed-in.ts';
 import type { SingleSignOn } from './access/sign-in-handlers.ts';
 
 const admin = { token: adminToken };
+const read = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
 const singleSignOn = { publicUrl: 'https://links.example.com' } as SingleSignOn;
 let api: ApiFixture;
 beforeEach(async () => {
@@ -56,61 +57,31 @@ test('a deactivation that fails after it took effect is audited once when it is 
   expect((await events('user.changed')).map(({ details }) => details?.['role'])).toEqual(['member', 'none']);
 });
 
-/** Invites Ann, and creates Bob's account with her address. Returns her ID, and a function that corrects that account. */
-async function inviteWithMistakenAccount() {
-  const email = 'ann@example.com';
-  const options = { deadlineMs: Infinity, actor: { name: 'root' } };
-  const terms = { issuerId: 'root', expiresAtMs: undefined };
-  const { userId } = await api.invitations.invite({ email, role: 'admin' }, terms, options);
-  const { id } = await api.scimUsers.create(
-    { userName: 'bob', externalId: 'bob', emails: [{ value: email }] },
-    options,
-  );
-  api.shards.nowMs += 1_000;
-  return { userId, correct: async () => api.scimUsers.update(id, (old) => ({ ...old, emails: [] }), options) };
-}
-
-test('a deactivation names the person who followed another account, and revokes the key for her address', async () => {
-  const body = { name: 'laptop', role: 'admin', creatorId: 'person:ann@example.com' };
-  const key = (await api.request('POST', '/api/v1/api-keys', { ...admin, body })).body as { id: string };
-  const { userId, correct } = await inviteWithMistakenAccount();
-  await correct();
+test('an account deactivates the guest at its address only when it becomes inactive', async () => {
+  const invite = async () =>
+    api.request('POST', '/api/v1/users', { ...admin, body: { email: 'ann@example.com', role: 'member' } });
+  const guests = async () => (await api.users.list({ limit: 10, after: undefined }, read)).users;
+  await invite();
   const patch = await provision('ann@example.com');
-  expect(await patch({ active: false })).toMatchObject({ status: 200, body: { active: false } });
-  expect((await events('admin.request')).at(-1)?.details).toMatchObject({
-    matchedUsers: 0,
-    remainingUsers: [userId],
+  await patch({ userName: 'deleted-ann', active: false });
+  expect((await events('admin.request')).at(-1)?.details).toMatchObject({ matchedUsers: 1 });
+  const [leaver] = await guests();
+  expect(leaver).toMatchObject({ isDeactivated: true });
+  await api.request('DELETE', `/api/v1/users/${leaver?.id}`, admin);
+  await invite();
+  expect(await patch({ userName: 'ann@example.com', active: false })).toMatchObject({ body: { active: false } });
+  expect(await guests()).toMatchObject([{ isDeactivated: false }]);
+});
+
+test('a deactivation that races with a change of the externalId covers the new one', async () => {
+  const patch = await provision('alee');
+  const set = api.users.deactivations.set.bind(api.users.deactivations);
+  vi.spyOn(api.users.deactivations, 'set').mockImplementationOnce(async (...request) => {
+    await patch({ externalId: 'new' });
+    return set(...request);
   });
-  const found = await api.apiKeys.find(key.id, { deadlineMs: Infinity, consistency: 'linearizable' });
-  expect(found?.revokedAtMs).toBeDefined();
-});
-
-test('a deactivation names a key with only grants that followed another account', async () => {
-  const body = { name: 'reader', grants: ['read links=all'], creatorId: 'ann@example.com' };
-  const key = (await api.request('POST', '/api/v1/api-keys', { ...admin, body })).body as { id: string };
-  const { correct } = await inviteWithMistakenAccount();
-  await correct();
-  await (
-    await provision('ann@example.com')
-  )({ active: false });
-  expect((await events('admin.request')).at(-1)?.details).toMatchObject({ remainingAddressKeys: [key.id] });
-});
-
-test('the audit event of a rename names the person who stays with an older account', async () => {
-  const { userId } = await inviteWithMistakenAccount();
-  const patch = await provision('ann@example.com');
-  await patch({ userName: 'lee@example.com' });
-  expect((await events('admin.request')).at(-1)?.details).toMatchObject({ remainingUsers: [userId] });
-});
-
-test('a rename and a deactivation that cover an invited person name nobody', async () => {
-  await api.request('POST', '/api/v1/users', { ...admin, body: { email: 'ann@example.com', role: 'member' } });
-  const patch = await provision('ann@example.com');
-  await patch({ userName: 'lee@example.com' });
-  await patch({ active: false });
-  const all = await events('admin.request');
-  expect(all.at(-1)?.details).toMatchObject({ matchedUsers: 1 });
-  expect(JSON.stringify(all)).not.toMatch(/remainingUsers|remainingAddressKeys/);
+  expect(await patch({ active: false })).toMatchObject({ body: { externalId: 'new', active: false } });
+  await expect(signInAs('new')).rejects.toThrow('deactivated');
 });
 
 test('a recorded deactivation that has only its time denies a sign-in', async () => {

@@ -48,11 +48,7 @@ async function respond(services: ScimServices, served: ServedRequest): Promise<S
   const { method = '', url = '', headers } = message;
   const { path, query } = requestTarget(url);
   const { template, id, handle } = route(method, path);
-  const authentication = new RequestAuthentication(
-    authenticator,
-    credentialsOf(message, headers.authorization),
-    undefined,
-  );
+  const authentication = new RequestAuthentication(authenticator, credentialsOf(message, headers.authorization));
   served.operation = `SCIM ${method} ${template}`;
   served.authentication = authentication;
   const admit = async (): Promise<Principal> => {

@@ -35,6 +35,7 @@ import { ScimGroups } from '../../services/people/scim-groups.ts';
 import { ScimUsers } from '../../services/people/scim-users.ts';
 import { Sessions } from '../../services/people/sessions.ts';
 import { Teams } from '../../services/people/teams.ts';
+import type { UserPolicy } from '../../services/people/user-policy.ts';
 import { Users } from '../../services/people/users.ts';
 import { Presets } from '../../services/presets/presets.ts';
 import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
@@ -120,7 +121,12 @@ export function testKeys(): TokenKeys {
 }
 
 /** Creates all services on a fake cluster with two shards. */
-export function fakeServices(hasObjectStore = true, eventsKeepMs = 0, declared?: ServiceDependencies['declared']) {
+export function fakeServices(
+  hasObjectStore = true,
+  eventsKeepMs = 0,
+  declared?: ServiceDependencies['declared'],
+  settings: NodeSettings = {},
+) {
   const shards = new FakeShards(['i']);
   shards.eventsKeepMs = eventsKeepMs;
   const jobs = new FakeMaintenance(shards);
@@ -128,6 +134,7 @@ export function fakeServices(hasObjectStore = true, eventsKeepMs = 0, declared?:
     { ...fakeDependencies(shards), declared },
     hasObjectStore ? jobs : undefined,
     eventsKeepMs,
+    settings,
   );
   return { ...services, shards, jobs };
 }
@@ -145,7 +152,7 @@ function clickServices(
 interface NodeSettings {
   readonly keys?: TokenKeys;
   readonly linkPolicy?: LinkPolicy;
-  readonly issuer?: string;
+  readonly policy?: Partial<UserPolicy>;
   readonly publicUrl?: string;
 }
 
@@ -160,7 +167,7 @@ export function servicesOver(
   eventsKeepMs = 0,
   settings: NodeSettings = {},
 ) {
-  const { keys = testKeys(), linkPolicy = fixedPolicyOver(dependencies), issuer = userPolicy.issuer } = settings;
+  const { keys = testKeys(), linkPolicy = fixedPolicyOver(dependencies) } = settings;
   const { shards } = dependencies;
   const signed = { keys, clock: systemClock };
   const followed = { ...dependencies, clock: systemClock, timers: systemTimers };
@@ -175,21 +182,20 @@ export function servicesOver(
   const stored = {
     apiKeys: new ApiKeys(dependencies),
     sessions: new Sessions(dependencies, { sessionHours: 12, invitedSessionDays: 30 }, events),
-    users: new Users(dependencies, { ...userPolicy, issuer }, events),
+    users: new Users(dependencies, { ...userPolicy, ...settings.policy }, events),
     teams: new Teams(dependencies),
     domains: new DomainService({ ...dependencies, search }, linkPolicy.destinations, settings.publicUrl),
     bans: newBanService({ ...dependencies, search, policy: linkPolicy }),
   };
   const clicks = clickServices({ ...dependencies, links, search, reader: newClickReader(dependencies) });
-  const scimUsers = new ScimUsers(dependencies, { ...stored, ...clicks });
   return {
     ...stored,
     managedKeys: new ManagedKeys(dependencies, stored.apiKeys),
     presets: new Presets(dependencies),
     scimGroups: new ScimGroups(dependencies),
-    owners: new Owners({ ...dependencies, ...stored, ...clicks, links, scimUsers }),
+    owners: new Owners({ ...dependencies, ...stored, ...clicks, links }),
     invitations: new Invitations(dependencies, { ...stored, ...clicks }),
-    scimUsers,
+    scimUsers: new ScimUsers(dependencies, { ...stored, ...clicks }),
     authenticator: newAuthenticator(
       () => testTokens,
       false,
@@ -259,12 +265,14 @@ export interface ApiResponse {
 export async function startApi({
   hasObjectStore,
   eventsKeepMs,
+  userOptions: policy = {},
   ...options
 }: Partial<ApiServerOptions> & {
   readonly hasObjectStore?: boolean;
   readonly eventsKeepMs?: number;
+  readonly userOptions?: Partial<UserPolicy>;
 } = {}): Promise<ApiFixture> {
-  const services = fakeServices(hasObjectStore, eventsKeepMs);
+  const services = fakeServices(hasObjectStore, eventsKeepMs, undefined, { policy });
   const errors: unknown[] = [];
   const server = new ApiServer({
     ...services,

@@ -7,6 +7,8 @@ import { errorOf, ShortlinkError } from '@shortlink/client/errors.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { onTestFinished } from 'vitest';
 import type { Claims } from '../../ports/identity-provider.ts';
+import { migrateKeys } from '../../services/people/key-migration.ts';
+import { listedAt, nextIdAt } from '../../services/people/people.ts';
 import { profileOf } from '../../services/people/profiles.ts';
 import { signIn } from '../../services/people/provider-sign-in.ts';
 import { adminToken, startApi, userPolicy } from './api-fixture.ts';
@@ -71,8 +73,15 @@ export async function startPeople(options: Parameters<typeof startApi>[0] = {}) 
       await client.acceptInvitation({ body: { token, retryKey } });
       return client;
     },
-    /** Creates an address key without inviting its holder. */
-    addPerson: async (role: Role = 'member') => admin.createApiKey({ body: { name: 'Ann', role, creatorId: email } }),
+    /** Stores a key whose creator ID is the address, as only earlier releases create it, and migrates it. */
+    addPerson: async (role: Role = 'member') => {
+      const call = { deadlineMs: Infinity };
+      const [holder] = await listedAt(api, [email], call);
+      const holderId = holder?.id ?? (await nextIdAt(api, email, call));
+      const { key, token } = await api.apiKeys.create({ name: 'Ann', role, creatorId: email, holderId }, call);
+      await migrateKeys(api, () => call);
+      return { ...key, token };
+    },
     singleSignOn: async (changes: Claims = {}, subject = 'ann') => {
       const claims = { email, email_verified: true, groups: ['members'], ...changes };
       const identity = { issuer: userPolicy.issuer, subject, claims, userInfo: async () => ({}) };

@@ -99,18 +99,6 @@ export const providerUser = {
   ],
 } as const;
 
-/** Level 7: she has signed in, and the provider has reported her address as unverified. */
-export const unverifiedUser = {
-  id: 'b303c2b2ac9af94dda6d2c54',
-  rows: [
-    {
-      kind: 'user',
-      id: 'b303c2b2ac9af94dda6d2c54',
-      json: '{"id":"b303c2b2ac9af94dda6d2c54","disabled":false,"createdAtMs":1799157479752,"issuer":"https://id.example.com","subject":"ann","isEmailUnverified":true,"groups":["members"],"name":"ann@example.com","email":"ann@example.com","lastSignInAtMs":1799157479752}',
-    },
-  ],
-} as const;
-
 /** Level 9: a report of the static admin token, whose own token is random. */
 export const reportWithRandomToken = {
   token: 'slr_ca978176b078f722_410e71c1e5c093d1ef7fb8d40ba5110d5b64e1e9be60daa807a6e2670b7afda1',

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, lists, expires and revokes API keys. Each key is one replicated record, changed by compare-and-set.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { isPersonName, mayNamePerson } from '@shortlink/common/owner-names.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
@@ -13,8 +14,8 @@ import { isBesideOperator, revertedEdit } from '../shared/declared.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
 import { ifAvailable } from '../shared/if-available.ts';
+import { derivedUserId, hashOf, idRangeOf, newChildId, newId, newToken } from '../shared/secrets.ts';
 import { RecordCache } from './record-cache.ts';
-import { derivedUserId, hashOf, idRangeOf, newChildId, newId, newToken } from './secrets.ts';
 import { addressIn, union } from './user-record.ts';
 
 /** The principal ID of an API key is this prefix followed by the key's ID. */
@@ -23,18 +24,16 @@ export const apiKeyPrefix = 'key:';
 export interface NewApiKey {
   readonly name: string;
   readonly role: Role | 'custom';
-  /** For the `custom` role. With another role, a stored empty list means `keepsRole`. */
+  /** Ignored unless the role is `custom`. */
   readonly grants?: readonly string[] | undefined;
   readonly creatorId: string;
   /** Makes this a personal key, which has that user's current role instead of permissions of its own. */
   readonly userId?: string | undefined;
-  /**
-   * Makes this an address key of that user. On an application's key, it only keeps the key from passing to another person.
-   */
+  /** Makes this a held key, whose permissions that user's current role limits. Ignored if `isApplication` is set. */
   readonly holderId?: string | undefined;
-  /** The holder's owner ID, if it is not `creatorId`. It applies until they have a record. */
+  /** Only on stored keys whose holder has no record yet: the holder's owner ID, if it is not `creatorId`. */
   readonly ownerId?: string | undefined;
-  /** Set if the key belongs to no person, although its creator ID is an address. */
+  /** Set if the key belongs to no person, whatever its creator ID is. */
   readonly isApplication?: boolean | undefined;
   /** Makes this a managed key. See managed-keys.ts. */
   readonly managedRegion?: string | undefined;
@@ -46,7 +45,6 @@ export interface NewApiKey {
 export interface ApiKeyChanges {
   /** Only for keys without grants. */
   readonly role?: Role | undefined;
-  readonly isApplication?: boolean | undefined;
   /** A time in the past expires the key now. */
   readonly expiresAtMs?: number | null | undefined;
   readonly requestsPerMinute?: number | null | undefined;
@@ -60,8 +58,6 @@ export interface ApiKey extends NewApiKey {
   readonly createdBy: string;
   readonly revokedAtMs?: number | undefined;
   readonly lastUsedAtMs?: number | undefined;
-  /** Set once the key's role has differed from its holder's, after which a promotion no longer applies to it. */
-  readonly keepsRole?: boolean | undefined;
 }
 
 const isApiKey = hasFields<ApiKey>({
@@ -74,7 +70,6 @@ const isApiKey = hasFields<ApiKey>({
   holderId: isOptional(isText),
   ownerId: isOptional(isText),
   isApplication: isOptional(isFlag),
-  keepsRole: isOptional(isFlag),
   managedRegion: isOptional(isText),
   hashes: isListOf(isText),
   createdAtMs: isCount,
@@ -171,22 +166,26 @@ export class ApiKeys {
     return ifAvailable(this.listService(shortened(this.#dependencies.clock, options, { share: 0.25 })));
   }
 
-  /** Returns the user ID that an address key belongs to. Without `holderId`, it is the first ID of the key's address. */
+  /**
+   * Returns the user ID that a held key belongs to. For a stored key without `holderId`, it is the first ID of the key's
+   * address. The `holderId` of a key whose creator ID is still `person:…` was a guess, so it does not count.
+   */
   holderIdOf(key: ApiKey): string | undefined {
-    return key.isApplication === true ? undefined : (key.holderId ?? this.#addressIdOf(key));
+    const hasNone = key.isApplication === true || isPersonName(key.creatorId);
+    return hasNone ? undefined : (key.holderId ?? this.#addressIdOf(key));
   }
 
-  /** Lists the address keys of these user IDs, whatever their status. */
+  /** Whether a key names a person without belonging to one, which suspends it. */
+  isUnbound(key: ApiKey): boolean {
+    const hasOwner = key.isApplication === true || (key.userId ?? this.holderIdOf(key)) !== undefined;
+    return !hasOwner && mayNamePerson(key.creatorId);
+  }
+
+  /** Lists the held keys of these user IDs, whatever their status. */
   async listHeld(holderIds: readonly string[], options: WriteOptions): Promise<readonly ApiKey[]> {
     const wanted = new Set<string | undefined>(holderIds);
     const records = await this.#store.find(holderIds, options);
     return records.map(({ value }) => value).filter((key) => wanted.has(this.holderIdOf(key)));
-  }
-
-  /** Lists the unrevoked keys that have this address as their creator ID, in the same spelling. */
-  async listWritingAs(creatorId: string, options: WriteOptions): Promise<readonly ApiKey[]> {
-    const keys = await this.listAt(union([addressIn(creatorId)]), options);
-    return keys.filter((key) => key.creatorId === creatorId && isUnrevoked(key));
   }
 
   /** Lists the keys whose creator ID is one of these addresses in any spelling, whatever their status. */
@@ -199,13 +198,21 @@ export class ApiKeys {
     return records.map(({ value }) => value).filter((key) => wanted.has(addressIn(key.creatorId)));
   }
 
-  /** Applies a change of the person to whom a key belongs. */
+  /** Changes whom a key belongs to. The grants for its creator ID follow that ID. */
   async reassign(
     id: string,
-    changes: Partial<Pick<ApiKey, 'role' | 'grants' | 'keepsRole' | 'creatorId' | 'holderId' | 'isApplication'>>,
+    changes: Partial<Pick<ApiKey, 'creatorId' | 'holderId' | 'isApplication'>>,
     options: WriteOptions,
   ): Promise<ApiKey> {
-    return this.#modify(id, options, (key = notFound(id)) => ({ ...key, ...changes }));
+    return this.#modify(id, options, (key = notFound(id)) => {
+      const { creatorId = key.creatorId } = changes;
+      const grants = key.grants?.map((grant) =>
+        creatorIdIn(grant) === key.creatorId && creatorId !== key.creatorId
+          ? grant.replace(/=.*/, `=${encodeURIComponent(creatorId)}`)
+          : grant,
+      );
+      return { ...key, ...changes, grants };
+    });
   }
 
   /** Unlike `revoke`, keeps no record, so that users cannot accumulate records. */
@@ -232,16 +239,14 @@ export class ApiKeys {
   }
 
   async update(id: string, changes: ApiKeyChanges, options: WriteOptions): Promise<ApiKey> {
-    const { expiresAtMs: atMs, requestsPerMinute: rate, isApplication } = changes;
-    if (atMs === undefined && rate === undefined && changes.role === undefined && isApplication === undefined)
+    const { expiresAtMs: atMs, requestsPerMinute: rate } = changes;
+    if (atMs === undefined && rate === undefined && changes.role === undefined)
       throw new ServiceError('invalid', 'nothing to change; specify expiresAt or requestsPerMinute');
     const nowMs = this.#dependencies.clock.nowMs();
     if (typeof atMs === 'number' && atMs > nowMs) checkExpiry(atMs, nowMs);
     return this.#modify(id, options, (key = notFound(id)) => {
       if (key.revokedAtMs !== undefined)
         throw new ServiceError('preconditionFailed', `API key ${id} is revoked; create a new key`);
-      if (isApplication === true && key.userId !== undefined)
-        throw new ServiceError('preconditionFailed', `API key ${id} is a personal key; create a service key instead`);
       // An earlier expiry withdraws the key, and the operator then issues another.
       const isExtended = atMs !== undefined && (atMs ?? Infinity) > (key.expiresAtMs ?? Infinity);
       const isLimited = rate !== undefined && (rate ?? undefined) !== key.requestsPerMinute;
@@ -257,7 +262,6 @@ export class ApiKeys {
       return {
         ...key,
         role: changes.role ?? key.role,
-        ...(isApplication === true && { isApplication }),
         ...(atMs !== undefined && { expiresAtMs: atMs === null ? undefined : Math.max(atMs, nowMs) }),
         ...(rate !== undefined && { requestsPerMinute: rate ?? undefined }),
       };
@@ -337,6 +341,12 @@ export function principalIdOf({ id }: Pick<ApiKey, 'id'>): string {
 /** An expired key counts, because it can be extended. */
 export function isUnrevoked({ revokedAtMs }: ApiKey): boolean {
   return revokedAtMs === undefined;
+}
+
+/** Returns the creator ID that a grant names, if any. */
+export function creatorIdIn(grant: string): string | undefined {
+  const encoded = /^\w+\s+(?:owner|creatorId)=(.*)$/.exec(grant.trim())?.[1];
+  return encoded && decodeURIComponent(encoded);
 }
 
 function expiryOf({ revokedAtMs }: ApiKey): number | undefined {

@@ -19,7 +19,7 @@ export function banScopeOf(entries: readonly Entry[], ids: readonly string[], ba
     banned,
   );
   const own = union(ids, person?.creatorIds);
-  const others = owners.filter((owner) => person !== undefined && owner !== person && owner.keysOnly !== true);
+  const others = owners.filter((owner) => person !== undefined && owner !== person);
   const foreign = new Set(others.flatMap(({ creatorIds = [] }) => creatorIds));
   const covered = union(
     own,

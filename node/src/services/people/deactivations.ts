@@ -12,7 +12,7 @@ import type { RecordStore } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 
-interface Deactivation {
+export interface Deactivation {
   readonly atMs: number;
   /** Set until the audit events have been recorded, so that the retry of a failed request records them. */
   readonly isUnaudited?: boolean | undefined;
@@ -21,6 +21,9 @@ interface Deactivation {
 const isDeactivation = hasFields<Deactivation>({ atMs: isCount, isUnaudited: isOptional(isFlag) });
 
 const idBytes = 12;
+
+/** The record under this ID, which SCIM rejects, says that an administrator has signed in through the provider. */
+export const invitedAdminsId = '';
 
 /** All methods throw ServiceError. */
 export class Deactivations {
@@ -42,10 +45,10 @@ export class Deactivations {
     return externalId !== undefined && (await this.get(externalId, options)) !== undefined;
   }
 
-  /** Reads all records, and returns a synchronous form of `has`. */
-  async loadAll(options: CallOptions): Promise<(externalId: string | undefined) => boolean> {
-    const ids = new Set((await allRecords(this.#store, options)).map(({ id }) => id));
-    return (externalId) => externalId !== undefined && ids.has(this.#idOf(externalId));
+  /** Reads all records, and returns a synchronous form of `get`. */
+  async loadAll(options: CallOptions): Promise<(externalId: string | undefined) => Deactivation | undefined> {
+    const records = new Map((await allRecords(this.#store, options)).map(({ id, value }) => [id, value]));
+    return (externalId) => (externalId === undefined ? undefined : records.get(this.#idOf(externalId)));
   }
 
   async set(externalId: string, isDeactivated: boolean, { deadlineMs, actor }: WriteOptions): Promise<void> {

@@ -14,10 +14,10 @@ import { findReports, reportStore } from '../shared-reports/storage/report-recor
 import type { StoredReport } from '../shared-reports/storage/report-records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { isUnrevoked } from './api-keys.ts';
+import { creatorIdIn, isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { directoryAt } from './directory.ts';
-import { leftByOthers, predecessorIdsAt } from './people.ts';
+import { deletedIdsAt } from './people.ts';
 import type { Team } from './teams.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, union } from './user-record.ts';
@@ -38,7 +38,7 @@ export interface Holdings {
   readonly keys: readonly ApiKey[];
   /** The keys of other creators that have a grant for one of the IDs. They do not move. */
   readonly grantees: readonly ApiKey[];
-  /** The keys that a predecessor may still know. They do not move. */
+  /** The keys of these creator IDs that the person does not hold. They do not move. */
   readonly leftKeys: readonly ApiKey[];
   readonly reports: readonly StoredReport[];
   readonly isBanned: boolean;
@@ -67,6 +67,23 @@ export async function countLinks(
   return count;
 }
 
+/** Whether a creator has an expired or deleted link. */
+export async function hasRemovedLinks(
+  { links }: Pick<OwnerServices, 'links'>,
+  creatorId: string,
+  options: WriteOptions,
+): Promise<boolean> {
+  if (!isCreatorId(creatorId)) return false;
+  let cursor: string | undefined;
+  do {
+    const query = { creatorId, limit: limits.listMaxLinks, cursor, includeRetained: true };
+    const page = await links.trash(query, linearizable(options));
+    if (page.removals.length > 0) return true;
+    cursor = page.cursor;
+  } while (cursor !== undefined);
+  return false;
+}
+
 /** `heirIds` are the user IDs of the person who would get the holdings, if that person exists. */
 export async function holdingsOf(
   services: OwnerServices,
@@ -84,7 +101,7 @@ export async function holdingsOf(
     services.bans.list(options),
   ]);
   const ownKeys = keys.filter((key) => isUnrevoked(key) && isOwn(key.creatorId));
-  const leftKeys = await leftByOthers(services, ownKeys, heirIds, options);
+  const leftKeys = ownKeys.filter((key) => !heirIds.some((id) => id === services.apiKeys.holderIdOf(key)));
   return {
     creatorIds,
     links: counts.reduce((sum, count) => sum + count, 0),
@@ -98,12 +115,6 @@ export async function holdingsOf(
     reports,
     isBanned: bannedValues(bans, 'owner').some(isOwn),
   };
-}
-
-/** Returns the creator ID that a grant names, if any. */
-function creatorIdIn(grant: string): string | undefined {
-  const encoded = /^\w+\s+(?:owner|creatorId)=(.*)$/.exec(grant.trim())?.[1];
-  return encoded && decodeURIComponent(encoded);
 }
 
 async function reportsOf(
@@ -140,24 +151,12 @@ export async function adoptableAt(
   for (const id of spellings.filter((one) => addressIn(one) === address))
     if (directory.personWritingAs(id) === undefined) found.push(await holdingsOf(services, [id], options));
   const adoptable = found.filter(hasAny).toSorted((a, b) => b.links - a.links);
-  for (const id of await predecessorIdsAt(services, address, options)) {
+  for (const id of await deletedIdsAt(services, address, options)) {
     const creatorId = `${userPrefix}${id}`;
     if ((await countLinks(services, creatorId, 1, options)) > 0)
       adoptable.push(await holdingsOf(services, [creatorId], options));
   }
   return adoptable;
-}
-
-/** Returns what an import or a script has given the ID of generation 0 before the first invitation at an address. */
-export async function preassignedAt(
-  services: OwnerServices,
-  email: string,
-  options: WriteOptions,
-): Promise<Holdings | undefined> {
-  const { users } = services;
-  const id = users.legacyIdAt(email);
-  if (id === undefined || (await users.isTaken(users.idOfAddress(normalAddress(email), 1), options))) return undefined;
-  return [await holdingsOf(services, [`${userPrefix}${id}`], options, [id])].find(hasAny);
 }
 
 function hasAny({ links, teams, domains, isBanned }: Holdings): boolean {
@@ -179,15 +178,7 @@ export async function moveHoldings(
   for (const { name } of holdings.teams) await teams.changeMembers(name, replaced, options);
   for (const domain of holdings.domains.filter(({ managed }) => managed !== true))
     await domains.setCreators(domain, replaced(domain.creators), options);
-  for (const key of holdings.keys) {
-    const grants = key.grants?.map((grant) =>
-      isFormer(creatorIdIn(grant)) ? grant.replace(/=.*/, `=${encodeURIComponent(creatorId)}`) : grant,
-    );
-    // A service key must not become an address key.
-    const unheld = addressIn(creatorId) === undefined ? {} : { isApplication: true };
-    const belongs = apiKeys.holderIdOf(key) === undefined ? unheld : { holderId: user.id };
-    await apiKeys.reassign(key.id, { creatorId, grants, ...belongs }, options);
-  }
+  for (const { id } of holdings.keys) await apiKeys.reassign(id, { creatorId, holderId: user.id }, options);
   for (const { id, expiresAtMs } of holdings.reports)
     await reportStore(services).update(
       id,

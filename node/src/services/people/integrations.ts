@@ -8,12 +8,10 @@ import { principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { wholeDirectory } from './directory.ts';
 import type { Belongings, PeopleStores } from './directory.ts';
-import type { ScimUsers } from './scim-users.ts';
 import { principalIdsOf } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 
 export interface IntegrationServices extends PeopleStores {
-  readonly scimUsers: ScimUsers;
   readonly webhooks: Webhooks;
   readonly sharedReports: SharedReports;
 }
@@ -21,14 +19,14 @@ export interface IntegrationServices extends PeopleStores {
 interface Integrations {
   readonly webhooks: readonly WebhookStatus[];
   readonly serviceKeys: readonly ApiKey[];
-  readonly addressKeys: readonly ApiKey[];
+  readonly heldKeys: readonly ApiKey[];
   readonly reports: readonly StoredReport[];
   readonly invitedUsers: readonly StoredUser[];
 }
 
 /**
  * Lists the user's shared reports, and the webhooks, active service keys and invited people that the user set up,
- * directly or with an admin key. The entries that are offboarded with the user are included. @throws ServiceError
+ * directly or with an admin key. @throws ServiceError
  */
 export async function integrationsOf(
   services: IntegrationServices,
@@ -40,13 +38,11 @@ export async function integrationsOf(
     services.webhooks.list(options),
     services.users.findOrRemains(userId, options),
   ]);
-  const keyIdsOf = await services.scimUsers.formerKeyIds(directory.keys, options);
-  const { offboarded, keysEver, authors, serviceKeys } = directory.belongingsOf(user, keyIdsOf(user));
-  const names = [user, ...offboarded.people].flatMap(principalIdsOf);
+  const { keys, keysEver, authors, serviceKeys } = directory.belongingsOf(user);
   return {
     webhooks: webhooksBy(authors, webhooks),
-    reports: await services.sharedReports.createdBy(names, options, keysEver.map(principalIdOf)),
-    addressKeys: offboarded.keys,
+    reports: await services.sharedReports.createdBy(principalIdsOf(user), options, keysEver.map(principalIdOf)),
+    heldKeys: keys,
     invitedUsers: directory.people.filter(
       (one) => one.id !== user.id && !one.disabled && one.invited?.invitedBy.some((name) => authors.has(name)),
     ),

@@ -9,17 +9,18 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { invitationIn } from '@shortlink/common/invitation-url.ts';
 import type { Role } from '@shortlink/common/roles.ts';
-import { creatorIdOf, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
-import { changeKeyRoles, inheritReports } from './address-keys.ts';
-import type { ApiKey } from './api-keys.ts';
-import { belongingsOf, hasAddress, matchesAt } from './directory.ts';
-import { formerHolderAt, lostAddressWarnings, nextIdAt, requirePerson } from './people.ts';
-import { hashOf, newId, newToken } from './secrets.ts';
+import { hashOf, newId, newToken } from '../shared/secrets.ts';
+import { isEnabled } from './directory.ts';
+import { inheritReports } from './held-keys.ts';
+import { bindKey } from './key-migration.ts';
+import { listedAt, nextIdAt, requirePerson } from './people.ts';
 import type { NewSession } from './sessions.ts';
-import { deleteSessions, storeIfPossible, storePerson } from './user-lifecycle.ts';
+import { personSuspension } from './suspensions.ts';
+import { deleteSessions } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, noAccount, union } from './user-record.ts';
 import type { Invitation, Invited, StoredUser } from './user-record.ts';
@@ -31,8 +32,8 @@ interface NewUser {
   readonly name?: string | undefined;
   readonly role: Role;
   readonly teams?: readonly string[] | undefined;
-  /** The creator ID that becomes the owner ID. By default, it is that of a revoked key; null adopts none. */
-  readonly adoptedId?: string | null | undefined;
+  /** The creator ID that becomes the owner ID. */
+  readonly adoptedId?: string | undefined;
 }
 
 interface Terms {
@@ -44,7 +45,6 @@ export interface IssuedInvitation {
   readonly userId: string;
   readonly token: string;
   readonly expiresAtMs: number;
-  readonly warnings?: readonly string[];
 }
 
 interface FirstInvitation extends IssuedInvitation, Pick<User, 'creatorId'> {
@@ -78,7 +78,7 @@ export class Invitations {
   }
 
   async invite(
-    { email, name, role, teams = [], adoptedId }: NewUser,
+    { email, name, role, teams = [], adoptedId: creatorId }: NewUser,
     terms: Terms,
     options: WriteOptions,
   ): Promise<FirstInvitation> {
@@ -86,17 +86,13 @@ export class Invitations {
     this.#requireEnabled();
     const expiresAtMs = this.#expiryOf(terms);
     const address = normalAddress(email);
-    const id = await nextIdAt(stores, address, options);
-    const { people } = await matchesAt(stores, [address], options);
-    // If someone else has had the address, a revoked key there may have been theirs.
-    const isFirst = people.every((one) => hasAddress(one, address));
-    const holder = isFirst ? await formerHolderAt(stores, address, id, options) : undefined;
-    const creatorId = adoptedId === null ? undefined : (adoptedId ?? holder?.creatorId);
+    const id = await this.#freeIdAt(address, options);
+    const people = await listedAt(stores, [address], options);
     const user = { ...stores.users.newInvited(id, address, name ?? address, role), creatorId };
     await stores.teams.requireAll(teams, options);
     await this.#requireNoProviderUser(user, options);
-    const existing = people.find((one) => hasAddress(one, address) && one.id !== stores.users.idOf(one));
-    const stored = existing ?? (await storePerson(stores, user, options));
+    const existing = people.find((one) => one.id !== stores.users.idOf(one));
+    const stored = existing ?? (await stores.users.add(user, options));
     // The random epoch shows whether this request created the user.
     if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)
       throw new ServiceError(
@@ -114,16 +110,16 @@ export class Invitations {
     options: WriteOptions,
   ): Promise<IssuedInvitation> {
     const stores = this.#stores;
-    this.#requireEnabled();
     const expiresAtMs = this.#expiryOf(terms);
     const user = await requirePerson(stores, id, options);
+    if (user.isStandIn !== true) this.#requireEnabled();
     const isReturning = stores.users.isProviderGone(user);
     if (!isReturning) invitedPart(user);
-    if (user.disabled || user.isDeactivated) throw noAccess(user);
+    if (!isEnabled(user)) throw noAccess(user);
     await this.#requireNoProviderUser(user, options);
-    await (isReturning ? this.#leaveProvider(user, role, options) : storePerson(stores, user, options));
-    await inheritReports(stores, user.id, (await belongingsOf(stores, user, options)).keys, options);
-    return { ...(await this.#issue(user.id, { ...terms, expiresAtMs }, options)), warnings: lostAddressWarnings(user) };
+    if (isReturning) await this.#leaveProvider(user, role, options);
+    await inheritReports(stores, user, options);
+    return this.#issue(user.id, { ...terms, expiresAtMs }, options);
   }
 
   async addDevice(
@@ -138,36 +134,27 @@ export class Invitations {
     );
   }
 
-  /**
-   * Changes what the provider would otherwise decide, and returns the changed keys. The keys come first, so that a
-   * repetition finds the former role.
-   */
+  /** Changes what the provider would otherwise decide. */
   async assign(
-    user: User,
+    { id }: User,
     { name, role }: { readonly name: string | undefined; readonly role: Role | undefined },
     options: WriteOptions,
-  ): Promise<readonly ApiKey[]> {
-    const stores = this.#stores;
-    invitedPart(user);
-    const isStored = await storeIfPossible(stores, user, options);
-    if (!isStored && name !== undefined) throw usesProvider(user);
-    const keys = role === undefined ? [] : await changeKeyRoles(stores, user, role, options);
-    if (!isStored) return keys;
-    await stores.users.modify(user.id, options, (current = userNotFound(user.id)) => {
-      const invited = invitedPart(current);
-      return { ...current, name: name ?? current.name, invited: { ...invited, role: role ?? invited.role } };
+  ): Promise<User> {
+    return this.#stores.users.modify(id, options, (user = userNotFound(id)) => {
+      const invited = invitedPart(user);
+      return { ...user, name: name ?? user.name, invited: { ...invited, role: role ?? invited.role } };
     });
-    return keys;
   }
 
   /** Returns the user whom a token would sign in. It changes nothing. */
   async preview(attempt: Attempt, options: WriteOptions): Promise<User> {
     const { users } = this.#stores;
-    this.#requireEnabled();
     const { userId } = invitationIn(attempt.token) ?? invalidInvitation();
     const user = (await users.find(userId, linearizable(options))) ?? invalidInvitation();
     const invitation = this.#invitationFor(user, attempt);
     if (user.isDeactivated) invalidInvitation();
+    const suspension = personSuspension(users, user);
+    if (suspension !== undefined) throw new ServiceError('preconditionFailed', suspension, { reason: 'suspended' });
     // A browser that renews its session has replaced the issuing one by the time that it retries.
     if (invitation.acceptedBy !== undefined) return user;
     return (await this.#hasIssuer(invitation, attempt.isAdmin, options)) ? user : invalidInvitation();
@@ -213,6 +200,20 @@ export class Invitations {
     const invitation = this.#currentOf(user);
     if (invitation === undefined || invitation.acceptedBy !== undefined) return undefined;
     return { expiresAtMs: invitation.expiresAtMs, isValid: await this.#hasIssuer(invitation, isAdmin, options) };
+  }
+
+  /** Skips and retires an ID that a stored key names, because that key would act as the new person. */
+  async #freeIdAt(address: string, options: WriteOptions): Promise<string> {
+    const { users, apiKeys } = this.#stores;
+    const keys = await apiKeys.listService(options);
+    for (const key of keys.filter(({ creatorId }) => addressIn(creatorId) === address))
+      await bindKey(this.#stores, key, options);
+    const namedIds = new Set(keys.flatMap((key) => [apiKeys.holderIdOf(key), userIdOf(key.creatorId)]));
+    for (;;) {
+      const id = await nextIdAt(this.#stores, address, options);
+      if (!namedIds.has(id)) return id;
+      await users.delete(id, options);
+    }
   }
 
   /** Without this check, someone who is about to lose access could keep a URL for later. */
@@ -286,7 +287,7 @@ export class Invitations {
     });
   }
 
-  async #requireNoProviderUser({ email }: User, options: WriteOptions): Promise<void> {
+  async #requireNoProviderUser({ email }: StoredUser, options: WriteOptions): Promise<void> {
     if (email === undefined) return;
     const other = await this.#stores.users.providerUserAt(normalAddress(email), options);
     if (other !== undefined) throw usesProvider(other);
@@ -296,7 +297,7 @@ export class Invitations {
     if (!this.#stores.users.allowsInvitations)
       throw new ServiceError(
         'preconditionFailed',
-        'invitations are turned off by auth.invitations; use single sign-on',
+        'invitations are off; use single sign-on, or set auth.invitations=true to admit guests',
       );
   }
 

@@ -10,12 +10,12 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { rememberedKeysMax } from './address-keys.ts';
-import { hasLostAddress, isEnabled } from './directory.ts';
+import { isEnabled } from './directory.ts';
+import { rememberedKeysMax } from './held-keys.ts';
 import { describePerson } from './people.ts';
-import { deleteSessions, disableUser, storePerson } from './user-lifecycle.ts';
+import { deleteSessions, disableUser } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
-import { addressesOf, addressIn, idsOf, isLive, ownerIdsOf, union, withOtherAddresses } from './user-record.ts';
+import { addressIn, hasOnlyKeys, idsOf, isLive, ownerIdsOf, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User, Users } from './users.ts';
@@ -23,8 +23,7 @@ import type { User, Users } from './users.ts';
 /** Returns the user whose way to sign in remains: the provider's latest account, or else an invitation. */
 export function leadOf<T extends StoredUser>(users: Users, target: T, source: T): T {
   const rank = (user: T): number => {
-    // The holder of a key has never been invited, and so has no way to sign in.
-    if (user.invited !== undefined) return user.invited.invitedBy.length > 0 ? 0 : -1;
+    if (user.invited !== undefined) return hasOnlyKeys(user) ? -1 : 0;
     return users.isProviderGone(user) ? -2 : user.lastSignInAtMs;
   };
   return rank(source) > rank(target) ? source : target;
@@ -63,10 +62,7 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
   const isConfirmed = both.some((user) => users.confirmedAddressOf(user) === addressIn(email)) || undefined;
   const linked = [invited, target.invited, source.invited].find((one) => one?.externalId !== undefined);
   return {
-    ...withOtherAddresses(
-      target,
-      both.flatMap(addressesOf).filter((address) => address !== addressIn(email)),
-    ),
+    ...target,
     issuer,
     subject,
     objectId,
@@ -78,10 +74,9 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
     invited: invited && {
       ...invited,
       externalId: linked?.externalId,
-      addresses: linked?.addresses,
       invitedBy: union(target.invited?.invitedBy, source.invited?.invitedBy),
     },
-    isEmailConfirmed: hasLostAddress(lead) ? false : isConfirmed,
+    isEmailConfirmed: isConfirmed,
     disabled: target.disabled || source.disabled,
     formerIds: union(target.formerIds, idsOf(source)),
     formerCreatorIds: union(ownerIdsOf(target), ownerIdsOf(source)).slice(1),
@@ -92,7 +87,6 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
 
 export async function joinUsers(stores: UserStores, target: User, source: User, options: WriteOptions): Promise<void> {
   const { users } = stores;
-  for (const user of [target, source]) await storePerson(stores, user, options);
   // A reservation ends when the user for whom it was made is deleted or merged.
   const holders = await users.findWithTombstones(union([target.mergedInto, source.mergedInto]), options);
   const isObsolete = (id: string): boolean =>

@@ -3,6 +3,7 @@
 // the managed keys for which it has no resource, and sees only the resources of its own Kubernetes cluster.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { mayNamePerson } from '@shortlink/common/owner-names.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { regionOf } from '../../core/cluster/regions.ts';
@@ -58,6 +59,8 @@ export class ManagedKeys {
     settings: ManagedKeySettings,
     options: WriteOptions,
   ): ReturnType<ApiKeys['create']> {
+    if (mayNamePerson(creatorId))
+      throw new ServiceError('invalid', 'a managed key cannot act as a person', { field: 'creator_id' });
     const request = { ...checked(settings), name: creatorId, creatorId, managedRegion: region };
     return this.#apiKeys.create(request, options);
   }

@@ -8,13 +8,12 @@ import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts
 import { isCreatorId } from '../links/fields/link-fields.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { inheritReports, keysBeyond } from './address-keys.ts';
-import { belongingsOf, directoryAt, hasAddress, hasLostAddress } from './directory.ts';
+import { belongingsOf, directoryAt } from './directory.ts';
+import { inheritReports } from './held-keys.ts';
 import { holdingsOf, moveHoldings, moveLink } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { checkJoin, joined, joinUsers, leadOf, signedOutOf } from './join-users.ts';
-import { describePerson, findPerson, personalKeysOf, predecessorIdsAt, requirePerson } from './people.ts';
-import { storePerson } from './user-lifecycle.ts';
+import { deletedIdsAt, describePerson, personalKeysOf, requirePerson } from './people.ts';
 import { addressIn, formerIdsMax, idsOf, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
@@ -50,7 +49,7 @@ export async function mergePeople(
   const { source, adoptedId } = await sourceOf(services, target, from, options);
   const result = source === undefined ? target : preview(services, target, source, request.callerId);
   const formerCreatorIds = union(result.formerCreatorIds, [adoptedId]);
-  const { creatorIds, keys } = await belongingsOf(services, { ...result, formerCreatorIds }, options);
+  const { creatorIds } = await belongingsOf(services, { ...result, formerCreatorIds }, options);
   const formerIds = union(creatorIds, principalIdsOf(result)).slice(1);
   if (formerIds.length > formerIdsMax)
     throw new ServiceError('preconditionFailed', `a person can have at most ${formerIdsMax} former creator IDs`);
@@ -60,16 +59,13 @@ export async function mergePeople(
     holdings: { ...holdings, keys: [...holdings.keys, ...personalKeys] },
     warnings: [
       ...(source === undefined ? [] : signInWarnings(services, target, source)),
-      ...keysBeyond(services, services.users.roleOf(result), keys).map(
-        ({ name, id, role }) => `the API key ${name} (${id}) keeps the role ${role}`,
-      ),
       ...holdingWarnings(holdings, result),
     ],
   };
   if (dryRun) return { ...summary, user: result, movedLinks: 0, skippedLinks: 0 };
   // A ban must apply before the source's credentials act under another creator ID.
   if (holdings.isBanned) await services.bans.add({ kind: 'owner', value: creatorIdOf(target) }, options);
-  await (source === undefined ? storePerson(services, target, options) : joinUsers(services, target, source, options));
+  if (source !== undefined) await joinUsers(services, target, source, options);
   const user = await services.users.modify(target.id, options, (current = userNotFound(target.id)) => ({
     ...current,
     // A concurrent merge may have added others.
@@ -79,7 +75,7 @@ export async function mergePeople(
     ),
     unfinishedMerge: from,
   }));
-  await inheritReports(services, user.id, keys, options);
+  await inheritReports(services, user, options);
   await moveHoldings(services, holdings, user, options);
   return { ...summary, ...(await moveLinks(services, user, '0.', options)) };
 }
@@ -95,11 +91,11 @@ async function sourceOf(
   if (from === creatorIdOf(target) || from === target.id)
     throw new ServiceError('invalid', 'a person cannot be merged into themselves', { field: 'from' });
   if (id !== undefined) {
-    const source = await findPerson(services, id, options);
+    const source = await services.users.find(id, linearizable(options));
     if (source === undefined) {
       const adoptedId = `${userPrefix}${id}`;
       if (idsOf(target).includes(id) || ownerIdsOf(target).includes(adoptedId)) return {};
-      return (await predecessorIdsAt(services, target.email, options)).includes(id) ? { adoptedId } : userNotFound(id);
+      return (await deletedIdsAt(services, target.email, options)).includes(id) ? { adoptedId } : userNotFound(id);
     }
     if (source.id === target.id) return {};
     if (source.id === id) return { source };
@@ -118,7 +114,8 @@ async function sourceOf(
 
 function preview({ users }: OwnerServices, target: User, source: User, callerId: string | undefined): User {
   checkJoin(users, target, source);
-  const result = { ...joined(users, target, source), isDeactivated: leadOf(users, target, source).isDeactivated };
+  const { isDeactivated, isStandIn } = leadOf(users, target, source);
+  const result = { ...joined(users, target, source), isDeactivated, isStandIn };
   if (idsOf(result).some((id) => id === callerId) && users.roleOf(result) !== 'admin')
     throw new ServiceError(
       'preconditionFailed',
@@ -150,12 +147,6 @@ function signInWarnings({ users }: OwnerServices, target: User, source: User): r
     warnings.push(
       `the provider reports the address of ${describePerson(lead)} as unverified; check who uses that account`,
     );
-  const renamed = [target, source].find(hasLostAddress);
-  const successor = renamed && [target, source].find((user) => hasAddress(user, addressIn(renamed.email)));
-  if (renamed !== undefined && successor !== undefined)
-    warnings.push(
-      `${describePerson(renamed)} no longer has the address ${renamed.email}, so ${describePerson(successor)} may be someone else`,
-    );
   return warnings;
 }
 
@@ -171,7 +162,7 @@ function holdingWarnings({ domains, keys, leftKeys, grantees, reports }: Holding
     ),
     ...leftKeys.map(
       ({ name, id }) =>
-        `the API key ${name} (${id}) does not move, because another person may know it; revoke or replace it`,
+        `the API key ${name} (${id}) does not move, because it is not this person's; it loses the links that move`,
     ),
     ...grantees.map(
       ({ name, id }) =>

@@ -2,12 +2,11 @@
 // Matches text that a person has typed to the people, teams and API keys that they can see. Any text is a valid creator ID,
 // and programs rely on that, so a name that matches nobody yields a description of the problem, not an error. A creator ID
 // that already owns links is never replaced.
+import { personPrefix } from '@shortlink/common/owner-names.ts';
 import { teamPrefix } from '@shortlink/common/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/user-ids.ts';
 import type { ApiKey } from './api-keys.ts';
-import { hasLostAddress } from './directory.ts';
 import type { Owners, ResolveOptions } from './owners.ts';
-import { personPrefix } from './person-names.ts';
 import type { Team } from './teams.ts';
 import { idsOf, ownerIdsOf, principalIdsOf } from './user-record.ts';
 import type { User } from './users.ts';
@@ -21,7 +20,6 @@ interface Candidate {
   readonly email?: string | undefined;
   readonly creatorIds?: readonly string[];
   readonly keyName?: string;
-  readonly keysOnly?: boolean | undefined;
   readonly emailUnverified?: boolean | undefined;
 }
 
@@ -33,7 +31,6 @@ export interface Entry {
   readonly claimedNames?: readonly string[];
   /** The names that never replace a creator ID. */
   readonly hints?: readonly string[];
-  readonly outdatedAddress?: string | undefined;
 }
 
 interface Decision {
@@ -58,7 +55,7 @@ interface MatchOptions extends ResolveOptions {
 const suggestionsMax = 3;
 
 export function personEntry(user: User, creatorIds = ownerIdsOf(user)): Entry {
-  const { id, name, email, isKeysOnly } = user;
+  const { id, name, email } = user;
   const emailUnverified = (user.isEmailUnverified === true && user.isEmailConfirmed !== true) || undefined;
   const label = email === undefined ? name : `${name} (${email}${emailUnverified ? ', unverified' : ''})`;
   const addresses = email === undefined ? [] : [email];
@@ -70,13 +67,10 @@ export function personEntry(user: User, creatorIds = ownerIdsOf(user)): Entry {
       userId: id,
       email,
       creatorIds,
-      keysOnly: isKeysOnly,
       emailUnverified,
     },
-    names: [...idsOf(user), ...(emailUnverified || hasLostAddress(user) ? [] : addresses)],
-    // A person who was invited without a name has their address as one.
-    claimedNames: hasLostAddress(user) && name === email ? [] : [name],
-    outdatedAddress: hasLostAddress(user) ? email : undefined,
+    names: [...idsOf(user), ...(emailUnverified ? [] : addresses)],
+    claimedNames: [name],
     hints: [
       ...principalIdsOf(user),
       ...addresses,
@@ -128,7 +122,7 @@ async function decide(owners: Owners, text: string, found: readonly Entry[], opt
   if (found.length === 0 && options.skipUnknown) return { creatorId: text };
   if (found.some(({ owner }) => owner.creatorId === text))
     return { creatorId: text, problem: ambiguityOf(text, found) };
-  const { creatorId, person, warning } = await owners.resolve(text, options);
+  const { creatorId, person, warning } = await owners.resolve(text, 'preview', options);
   if (person !== undefined && creatorId !== text) {
     const label = found.find(({ owner }) => owner.userId === person.id)?.owner.label ?? person.name;
     return { creatorId, label, problem: warning };
@@ -137,8 +131,7 @@ async function decide(owners: Owners, text: string, found: readonly Entry[], opt
   const ownsLinks = options.mayListLinks(text) && (await owners.ownsLinks(text, options));
   const quoted = JSON.stringify(text.slice(0, 128));
   const has = (names: readonly string[] = []): boolean => names.map(folded).includes(folded(text));
-  const entries = await withFormerHolder(owners, text, found, options);
-  const named = entries.filter(({ names, claimedNames }) => has(names) || has(claimedNames));
+  const named = found.filter(({ names, claimedNames }) => has(names) || has(claimedNames));
   const choices = [...Map.groupBy(named, ({ owner }) => owner.creatorId).values()].flatMap((same) => same.slice(0, 1));
   const [first] = choices;
   if (first === undefined) {
@@ -155,22 +148,6 @@ async function decide(owners: Owners, text: string, found: readonly Entry[], opt
     return { creatorId: first.owner.creatorId, label: first.owner.label };
   const advice = choices.slice(0, suggestionsMax).map(({ owner }) => `for ${owner.label}, use ${owner.creatorId}`);
   return { creatorId, problem: `${quoted} is a separate creator ID; ${advice.join('; ')}` };
-}
-
-/** An outdated address is a name of its former holder while `person:ADDRESS` selects them. */
-async function withFormerHolder(
-  owners: Owners,
-  text: string,
-  found: readonly Entry[],
-  options: MatchOptions,
-): Promise<readonly Entry[]> {
-  if (!found.some(({ outdatedAddress }) => outdatedAddress && folded(outdatedAddress) === folded(text))) return found;
-  const { person } = await owners.resolve(`${personPrefix}${text}`, options);
-  return found.map(({ owner, ...entry }) =>
-    entry.outdatedAddress !== undefined && owner.userId === person?.id
-      ? { ...entry, owner: { ...owner, label: `${owner.label}, who no longer has that address` }, names: [text] }
-      : { ...entry, owner },
-  );
 }
 
 /** Describes an address that is one person's owner ID, but has passed to another. */

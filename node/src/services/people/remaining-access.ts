@@ -4,25 +4,15 @@
 import type { Role } from '@shortlink/common/roles.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/user-ids.ts';
-import type { Clock } from '../../ports/clock.ts';
-import { shortened } from '../../ports/deadline.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { ifAvailable } from '../shared/if-available.ts';
-import { includesRole, readOwnGrant } from './address-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { directoryOf, isEnabled } from './directory.ts';
-import type { Belongings, Matches, PeopleStores } from './directory.ts';
+import { belongingsOf, isEnabled } from './directory.ts';
+import type { Belongings, PeopleStores } from './directory.ts';
 import { describePerson } from './people.ts';
-import type { ScimUsers } from './scim-users.ts';
+import { includesRole, readOwnGrant } from './role-limits.ts';
 import { isMember } from './teams.ts';
 import type { Team } from './teams.ts';
-import { distinct } from './user-record.ts';
 import type { User } from './users.ts';
-
-export interface AccessServices extends PeopleStores {
-  readonly scimUsers: ScimUsers;
-  readonly clock: Clock;
-}
 
 export interface RemainingAccess {
   readonly kind: 'user' | 'apiKey' | 'team';
@@ -41,6 +31,8 @@ interface Withdrawal {
   /** Completes a sentence about the user or key that keeps the access. */
   readonly phrase: string;
   readonly team?: string;
+  /** Set if it applies to creator IDs. A held key can have another one than its holder. */
+  readonly isByCreator?: true;
 }
 
 export const withdrawals = {
@@ -60,33 +52,31 @@ export const withdrawals = {
     isKeptBy: (access) => isMember(team, access) || teamNameOf(access.creatorId) === team.name,
     phrase: `is still a member of the team ${team.name}`,
     team: team.name,
+    isByCreator: true,
   }),
   writes: (bannedIds: readonly string[]): Withdrawal => ({
     isKeptBy: ({ creatorId }) => !bannedIds.includes(creatorId),
     phrase: 'is not banned',
+    isByCreator: true,
   }),
 };
 
 /** Returns what a person, their keys, their service keys and their probable duplicates keep. @throws ServiceError */
 export async function remainingAccess(
-  stores: AccessServices,
+  stores: PeopleStores,
   user: User,
   withdrawn: readonly Withdrawal[],
   options: WriteOptions,
 ): Promise<readonly RemainingAccess[]> {
   if (withdrawn.length === 0) return [];
   const all = await stores.apiKeys.listServiceIfAvailable(options);
-  const optional = shortened(stores.clock, options, { share: 0.25 });
-  const keyIdsOf = all && (await ifAvailable(stores.scimUsers.formerKeyIds(all, optional)));
-  const directory = await directoryOf(stores, user, options, all);
-  const { keys, duplicates, serviceKeys } = directory.belongingsOf(user, keyIdsOf?.(user));
-  const matches = {
-    people: [user, ...duplicates.people],
-    keys: distinct([...keys, ...duplicates.keys, ...serviceKeys]),
-  };
-  const kept = withdrawn.flatMap((withdrawal) => keptBy(stores, matches, withdrawal, user.id));
+  const { keys, duplicates, serviceKeys } = await belongingsOf(stores, user, options, all);
+  const kept = withdrawn.flatMap((withdrawal) => {
+    const matches = { people: [user, ...duplicates], keys: [...(withdrawal.isByCreator ? keys : []), ...serviceKeys] };
+    return keptBy(stores, matches, withdrawal, user.id);
+  });
   const message = `the service keys of ${describePerson(user)} could not be listed; see shortlink user integrations`;
-  return keyIdsOf === undefined ? [...kept, { kind: 'user', id: user.id, message }] : kept;
+  return all === undefined ? [...kept, { kind: 'user', id: user.id, message }] : kept;
 }
 
 /** Returns the service keys that exceed a person's access, until they are revoked or marked as an application's. */
@@ -98,11 +88,11 @@ export function remainingKeys(stores: PeopleStores, user: User, { serviceKeys }:
   );
 }
 
-export function keptBy(
+function keptBy(
   { users }: PeopleStores,
-  matches: Matches,
+  matches: { readonly people: readonly User[]; readonly keys: readonly ApiKey[] },
   { isKeptBy, phrase, team }: Withdrawal,
-  ownId?: string,
+  ownId: string,
 ): readonly RemainingAccess[] {
   const people = matches.people.filter(isEnabled).flatMap((user): RemainingAccess | [] => {
     const { id, groups } = user;

@@ -10,8 +10,8 @@ import { newRecordStore } from '../records/records.ts';
 import type { RecordStore, StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { newId } from '../shared/secrets.ts';
 import type { ScimRecord } from './scim-users.ts';
-import { newId } from './secrets.ts';
 
 export interface GroupAttributes {
   readonly displayName: string;

@@ -9,8 +9,8 @@ import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { RecordStore, StoredRecord } from '../records/records.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { hashOf, idOfToken, idRangeOf, newChildId, newToken } from '../shared/secrets.ts';
 import { RecordCache } from './record-cache.ts';
-import { hashOf, idOfToken, idRangeOf, newChildId, newToken } from './secrets.ts';
 
 const hourMs = 60 * 60_000;
 const userAgentMaxLength = 320;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides a person's role from their groups, and when their personal keys are suspended.
+// Decides a person's role from their groups, and when their keys are suspended.
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { bareIssuer } from '@shortlink/common/user-ids.ts';
@@ -24,7 +24,8 @@ export interface SignInProfile extends Profile {
 
 /** The `oidc.*` options that decide what users may do, and `auth.invitations`. */
 export interface UserPolicy {
-  readonly invitations: boolean;
+  /** Undefined if the option is not set. */
+  readonly invitations: boolean | undefined;
   readonly issuer: string;
   /** Entries of the form `GROUP=ROLE`. */
   readonly roles: readonly string[];
@@ -65,7 +66,7 @@ export function foldedAscii(text: string): string {
   return text.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
-/** Returns when a person's personal keys are suspended, or undefined if they already are. */
+/** Returns when a person's keys are suspended, or undefined if they already are. */
 export function keysValidUntilMs(policy: UserPolicy, lastSignInAtMs: number, nowMs: number): number | undefined {
   const untilMs = lastSignInAtMs + policy.keyGraceDays * 24 * 60 * 60_000;
   return untilMs > nowMs ? untilMs : undefined;

@@ -11,7 +11,7 @@ export interface Invitation {
   /** SHA-256 of the token. */
   readonly hash: string;
   readonly expiresAtMs: number;
-  /** The principal that created it. */
+  /** The principal that created it. It is emptied once that person has been offboarded. */
   readonly issuerId: string;
   /** Set for a device URL: the user's own session that created it. */
   readonly sessionId?: string | undefined;
@@ -28,10 +28,8 @@ export interface Invited {
   readonly sessionEpoch: string;
   /** The names of the latest administrators who created an invitation. */
   readonly invitedBy: readonly string[];
-  /** The SCIM account that has deactivated or changed the user's address. */
+  /** The SCIM account that has deactivated the user. A stored user may also name an active account. */
   readonly externalId?: string | undefined;
-  /** The addresses of that account since it was last renamed. */
-  readonly addresses?: readonly string[] | undefined;
   readonly invitation?: Invitation | undefined;
 }
 
@@ -45,13 +43,11 @@ export interface StoredUser extends Profile {
   readonly invited?: Invited | undefined;
   /** The owner ID, if it is the address that the user's first key had or their invitation adopted. */
   readonly creatorId?: string | undefined;
-  /** The address keys that offboarding has revoked. Their audit events outlast their records. */
+  /** The held keys that offboarding has revoked. Their audit events outlast their records. */
   readonly revokedKeyIds?: readonly string[] | undefined;
-  /** True if a verified sign-in or a merge has confirmed `email`, and false if SCIM has taken it away since. */
+  /** True if a verified sign-in or a merge has confirmed `email`. */
   readonly isEmailConfirmed?: boolean | undefined;
-  /** Further addresses under which the person has been known. They only suggest a match. */
-  readonly otherAddresses?: readonly string[] | undefined;
-  /** The IDs of the users who were merged into this one, and `Users.legacyIdAt`. Their keys and sessions are this user's. */
+  /** The IDs of the users who were merged into this one. Their keys and sessions are this user's. */
   readonly formerIds?: readonly string[] | undefined;
   readonly formerCreatorIds?: readonly string[] | undefined;
   /** The provider accounts that sign in as this user, besides that of the profile. See `Users.idOf`. */
@@ -78,7 +74,6 @@ const isInvited = hasFields<Invited>({
   sessionEpoch: isText,
   invitedBy: isListOf(isText),
   externalId: isOptional(isText),
-  addresses: isOptional(isListOf(isText)),
   invitation: isOptional(isInvitation),
 });
 
@@ -98,7 +93,6 @@ export const isUser = hasFields<StoredUser>({
   creatorId: isOptional(isText),
   revokedKeyIds: isOptional(isListOf(isText)),
   isEmailConfirmed: isOptional(isFlag),
-  otherAddresses: isOptional(isListOf(isText)),
   formerIds: isOptional(isListOf(isText)),
   formerCreatorIds: isOptional(isListOf(isText)),
   accountIds: isOptional(isListOf(isText)),
@@ -107,7 +101,6 @@ export const isUser = hasFields<StoredUser>({
   isTombstone: isOptional(isFlag),
 });
 
-const otherAddressesMax = 20;
 /** Bounds the record, and the reads that follow a chain of tombstones. */
 export const formerIdsMax = 20;
 
@@ -130,6 +123,11 @@ export function tombstone(id: string, mergedInto?: string): StoredUser {
 /** Returns an invited user without their sessions and their unused URL. */
 export function signedOut(user: StoredUser, sessionEpoch: string): StoredUser {
   return user.invited ? { ...user, invited: { ...user.invited, sessionEpoch, invitation: undefined } } : user;
+}
+
+/** Whether the user began with a key for their address, and has had no way to sign in since. */
+export function hasOnlyKeys({ invited }: StoredUser): boolean {
+  return invited?.invitedBy.length === 0;
 }
 
 export function isLive({ isTombstone }: StoredUser): boolean {
@@ -164,12 +162,9 @@ export function addressIn(text: string | undefined): string | undefined {
   return text !== undefined && emailAddress.test(text) ? normalAddress(text) : undefined;
 }
 
+/** Returns the listed address, and the current and former owner IDs that are addresses. */
 export function addressesOf(user: StoredUser): readonly string[] {
-  return union([user.email, ...ownerIdsOf(user)].map(addressIn), user.otherAddresses);
-}
-
-export function withOtherAddresses(user: StoredUser, addresses: readonly (string | undefined)[]): StoredUser {
-  return { ...user, otherAddresses: union(user.otherAddresses, addresses.map(addressIn)).slice(-otherAddressesMax) };
+  return union([user.email, ...ownerIdsOf(user)].map(addressIn));
 }
 
 /** Both IDs are indexed, because `oidc.scimClaim` can change. */

@@ -5,17 +5,17 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { bareIssuer } from '@shortlink/common/user-ids.ts';
-import { personLevel } from '../../core/stored-levels.ts';
+import { callWithin, shortened } from '../../ports/deadline.ts';
 import type { EventService } from '../events/events.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import type { StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { Caller, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { Deactivations } from './deactivations.ts';
-import { KeyHolders } from './key-holders.ts';
+import { ifAvailable } from '../shared/if-available.ts';
+import { derivedUserId, newId } from '../shared/secrets.ts';
+import { Deactivations, invitedAdminsId } from './deactivations.ts';
 import { RecordCache } from './record-cache.ts';
-import { derivedUserId, newId } from './secrets.ts';
 import { userEvent } from './user-event.ts';
 import { externalIdOf, keysValidUntilMs, roleOf } from './user-policy.ts';
 import type { Profile, SignInProfile, UserPolicy } from './user-policy.ts';
@@ -30,28 +30,28 @@ import {
   isMerged,
   isUser,
   noAccount,
+  principalIdsOf,
   signedOut,
   tombstone,
-  union,
 } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 
 export interface User extends StoredUser {
   /** Set by the provider through SCIM, independently of `disabled`, which administrators set. */
   readonly isDeactivated: boolean;
-  /** Set for the holder of an address key who has no record yet. */
-  readonly isKeysOnly?: true;
+  /** Set for an invited administrator who keeps their access until an administrator has signed in through the provider. */
+  readonly isStandIn?: boolean | undefined;
 }
 
-type Person = Profile & Pick<StoredUser, 'invited'>;
+type Person = Profile & Pick<User, 'invited' | 'isStandIn'>;
 
 /** Beyond this, reading all users takes fewer requests. */
 const pointReadsMax = 64;
+const authenticationTimeoutMs = 5000;
 
 /** All methods that take options throw ServiceError. */
 export class Users {
   readonly deactivations: Deactivations;
-  readonly keyHolders: KeyHolders;
   readonly #dependencies: ServiceDependencies;
   readonly #store: IndexedRecords<StoredUser>;
   readonly #cache: RecordCache<User>;
@@ -64,12 +64,27 @@ export class Users {
     this.#policy = policy;
     this.#store = new IndexedRecords(dependencies, jsonRecords('user', isUser), indexKeysOf);
     this.deactivations = new Deactivations(dependencies, policy.issuer);
-    this.keyHolders = new KeyHolders(this, dependencies.clock);
     this.#cache = new RecordCache({ get: async (id, options) => this.#get(id, options) }, dependencies.clock);
   }
 
   get allowsInvitations(): boolean {
-    return this.#policy.invitations;
+    return this.#policy.invitations ?? this.#policy.issuer === '';
+  }
+
+  /** Whether invitations are off only because a provider is configured. */
+  get admitsStandIns(): boolean {
+    return this.#policy.invitations === undefined && !this.allowsInvitations;
+  }
+
+  /** Suspends the invited administrators, because an administrator has signed in through the provider. */
+  async dismissStandIns(options: WriteOptions): Promise<void> {
+    if (this.admitsStandIns && !(await this.deactivations.has(invitedAdminsId, options)))
+      await this.deactivations.set(invitedAdminsId, true, options);
+  }
+
+  /** Returns the deadline for work that authentication does, which precedes that of a request. */
+  newCall(): WriteOptions {
+    return callWithin(this.#dependencies.clock, authenticationTimeoutMs);
   }
 
   /** Identifies an account of a provider. It is also the ID of a user who began with that account. */
@@ -80,13 +95,6 @@ export class Users {
   /** The people who successively begin at an address get these IDs. Stored people and keys may share generation 0. */
   idOfAddress(address: string, generation = 0): string {
     return derivedUserId(this.#dependencies, address, generation === 0 ? '' : String(generation));
-  }
-
-  /** Returns the ID of generation 0, which imported links can have, if this cluster has never given it to anyone. */
-  legacyIdAt(email: string | undefined): string | undefined {
-    const address = addressIn(email);
-    const isNew = (this.#dependencies.shards.map()?.policy.formedForLevel ?? 0) >= personLevel;
-    return address !== undefined && isNew ? this.idOfAddress(address) : undefined;
   }
 
   /** Whether a user has or had this ID. */
@@ -113,14 +121,13 @@ export class Users {
   }
 
   /** Returns an invited user who is not stored yet. */
-  newInvited(id: string, email: string, name: string, role: Role): User {
+  newInvited(id: string, email: string, name: string, role: Role): StoredUser {
     return {
       ...noAccount,
       id,
       name,
       email,
       disabled: false,
-      isDeactivated: false,
       createdAtMs: Math.floor(this.#dependencies.clock.nowMs()),
       lastSignInAtMs: 0,
       invited: { role, sessionEpoch: newId(this.#dependencies), invitedBy: [] },
@@ -129,7 +136,7 @@ export class Users {
 
   roleOf(person: Person): Role | undefined {
     if (person.invited === undefined) return roleOf(this.#policy, person);
-    return this.allowsInvitations ? person.invited.role : undefined;
+    return this.allowsInvitations || person.isStandIn === true ? person.invited.role : undefined;
   }
 
   /** The keys of an invited user are never suspended, because no provider can have removed that user unnoticed. */
@@ -161,7 +168,7 @@ export class Users {
     );
   }
 
-  /** Returns a user of the current provider with this lower-case address, unless it is unverified or outdated. */
+  /** Returns a user of the current provider with this lower-case address, unless it is unverified. */
   async providerUserAt(address: string, options: WriteOptions): Promise<StoredUser | undefined> {
     const users = (await this.#store.find([`email:${address}`], options)).map(({ value }) => value);
     return users.find(
@@ -169,7 +176,6 @@ export class Users {
         addressIn(user.email) === address &&
         !user.invited &&
         user.isEmailUnverified !== true &&
-        user.isEmailConfirmed !== false &&
         this.externalIdOf(user) !== undefined,
     );
   }
@@ -220,17 +226,8 @@ export class Users {
   }
 
   /** Stores a user unless they exist, and returns the stored one. */
-  async add(person: User, options: WriteOptions): Promise<User> {
-    const { isDeactivated: _, isKeysOnly: __, ...user } = person;
-    // Imported links can name the first person at an address by the ID of generation 0.
-    const isFirst = user.email !== undefined && user.id === this.idOfAddress(user.email, 1);
-    const formerIds = union([isFirst ? this.legacyIdAt(user.email) : undefined]);
-    for (const id of formerIds) await this.#store.update(id, (old) => old?.value ?? tombstone(id, user.id), options);
-    return this.modify(
-      user.id,
-      options,
-      (existing) => existing ?? { ...user, ...(formerIds.length > 0 && { formerIds }) },
-    );
+  async add(user: StoredUser, options: WriteOptions): Promise<User> {
+    return this.modify(user.id, options, (existing) => existing ?? user);
   }
 
   async setDisabled(id: string, disabled: boolean, options: WriteOptions): Promise<User> {
@@ -242,6 +239,23 @@ export class Users {
   /** Invalidates the sessions and the unused URL of an invited user in one write. */
   async signOut(id: string, options: WriteOptions): Promise<void> {
     await this.modify(id, options, (user = userNotFound(id)) => signedOut(user, newId(this.#dependencies)));
+  }
+
+  /** Permanently invalidates the unused invitations that a user has created. It reads all users. */
+  async endInvitationsBy(issuer: Pick<StoredUser, 'id' | 'formerIds'>, options: WriteOptions): Promise<void> {
+    const isTheirs = ({ invited }: StoredUser): boolean =>
+      principalIdsOf(issuer).some((id) => id === invited?.invitation?.issuerId);
+    for (const { id } of (await this.#store.all(options)).filter(({ value }) => isTheirs(value)))
+      await this.modify(id, options, (user = userNotFound(id)) =>
+        user.invited?.invitation && isTheirs(user)
+          ? { ...user, invited: { ...user.invited, invitation: { ...user.invited.invitation, issuerId: '' } } }
+          : user,
+      );
+  }
+
+  /** An unavailable shard must not fail an offboarding. The invitations are suspended, and readmission ends them first. */
+  async endInvitationsIfAvailable(issuer: StoredUser, options: WriteOptions): Promise<void> {
+    await ifAvailable(this.endInvitationsBy(issuer, shortened(this.#dependencies.clock, options, { share: 0.25 })));
   }
 
   /** Returns all records in ID order. */
@@ -318,14 +332,29 @@ export class Users {
   }
 
   async #listed(records: readonly StoredRecord<StoredUser>[], options: WriteOptions): Promise<readonly User[]> {
-    const has = await this.deactivations.loadAll(options);
-    return records.map(({ value }) => ({ ...value, isDeactivated: has(this.externalIdOf(value)) }));
+    const deactivationOf = await this.deactivations.loadAll(options);
+    return records.map(({ value }) => ({
+      ...value,
+      isDeactivated: deactivationOf(this.externalIdOf(value)) !== undefined,
+      ...(this.#mayStandIn(value) && { isStandIn: deactivationOf(invitedAdminsId) === undefined }),
+    }));
+  }
+
+  #mayStandIn({ invited }: StoredUser): boolean {
+    return this.admitsStandIns && invited?.role === 'admin';
+  }
+
+  async #stateOf(user: StoredUser, options: WriteOptions): Promise<Pick<User, 'isDeactivated' | 'isStandIn'>> {
+    return {
+      isDeactivated: await this.isDeactivated(user, options),
+      ...(this.#mayStandIn(user) && { isStandIn: !(await this.deactivations.has(invitedAdminsId, options)) }),
+    };
   }
 
   async #get(id: string, options: QueryOptions): Promise<StoredRecord<User> | undefined> {
     const record = await this.#store.get(id, options);
     if (record === undefined) return undefined;
-    return { ...record, value: { ...record.value, isDeactivated: await this.isDeactivated(record.value, options) } };
+    return { ...record, value: { ...record.value, ...(await this.#stateOf(record.value, options)) } };
   }
 
   /** Changes a user by compare-and-set, and records a change of their access in the audit log. */
@@ -334,21 +363,21 @@ export class Users {
     { deadlineMs, actor }: WriteOptions,
     change: (user?: StoredUser) => StoredUser,
   ): Promise<User> {
-    let isDeactivated = false;
+    let state = { isDeactivated: false };
     const changeRecord = async (record: StoredRecord<StoredUser> | undefined): Promise<StoredUser> => {
       const isTombstone = record?.value.isTombstone === true;
       const changed = change(isTombstone ? undefined : record?.value);
       // Only the account from which an ID is derived can get it back.
       if (isTombstone && this.idOf(changed) !== id) userNotFound(id);
       // Read this before the write, so that a failure cannot lose the audit event.
-      isDeactivated = await this.isDeactivated(changed, { deadlineMs });
+      state = await this.#stateOf(changed, { deadlineMs });
       return changed;
     };
     const { previous, value, revision } = await this.#store.update(id, changeRecord, { deadlineMs, actor });
-    const user = { ...value, isDeactivated };
+    const user = { ...value, ...state };
     if (value === previous) return user;
     this.#cache.set(id, { id, value: user, revision, expiresAtMs: undefined });
-    this.#recordChange(previous && !previous.isTombstone ? { ...previous, isDeactivated } : undefined, user, actor);
+    this.#recordChange(previous && !previous.isTombstone ? { ...previous, ...state } : undefined, user, actor);
     return user;
   }
 

@@ -5,12 +5,12 @@
 import { fromHex, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { isText } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { hashOf } from '../people/secrets.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
 import type { RecordStore } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { hashOf } from '../shared/secrets.ts';
 import type { StoredReport } from './storage/report-records.ts';
 
 export interface TokenDependencies extends ServiceDependencies {

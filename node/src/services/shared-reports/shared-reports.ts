@@ -15,10 +15,10 @@ import { targetCodeOf } from '../links/aliases/alias-targets.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../links/fields/link-fields.ts';
 import type { LinksService } from '../links/links.ts';
-import { hashOf, idOfToken, newToken } from '../people/secrets.ts';
 import type { RecordStore } from '../records/records.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { foreignLink } from '../shared/result-errors.ts';
+import { hashOf, idOfToken, newToken } from '../shared/secrets.ts';
 import { checkBrand, siteOfReport, withDomain } from './report-brand.ts';
 import type { BrandDependencies } from './report-brand.ts';
 import {

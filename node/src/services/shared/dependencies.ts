@@ -26,8 +26,10 @@ export interface ServiceDependencies {
 
 /** Decides which people a client can name as an owner. */
 export interface Viewer {
-  /** Whether the caller may list people. Other callers can name only themselves by address. */
+  /** Whether the caller may list people. */
   readonly seesPeople: boolean;
+  /** Whether the caller may read all links, and so name any enabled person by address. Others can name only themselves. */
+  readonly seesColleagues?: boolean;
   readonly userId?: string | undefined;
 }
 

@@ -8,8 +8,8 @@ import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import type { HttpSender } from '../../ports/http-sender.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { EventPage, EventQuery, EventService } from '../events/events.ts';
-import { newId } from '../people/secrets.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
+import { newId } from '../shared/secrets.ts';
 import { overlapOf } from './webhook-records.ts';
 import type { Attempt, Progress, Webhook } from './webhook-records.ts';
 

@@ -51,6 +51,7 @@ import type { LinksService } from '../../services/links/links.ts';
 import { ExpiryJanitor } from '../../services/links/retention/expiry-janitor.ts';
 import { ApiKeys } from '../../services/people/api-keys.ts';
 import { Invitations } from '../../services/people/invitations.ts';
+import { KeyMigration } from '../../services/people/key-migration.ts';
 import { ManagedKeys } from '../../services/people/managed-keys.ts';
 import { Owners } from '../../services/people/owners.ts';
 import { ScimGroups } from '../../services/people/scim-groups.ts';
@@ -118,6 +119,8 @@ export interface Services extends WebhookServices, Pick<ServiceDependencies, 'de
   readonly users: Users;
   readonly owners: Owners;
   readonly invitations: Invitations;
+  /** Creates and starts the migration of stored keys. One per process is enough. */
+  readonly newKeyMigration: (listener: JobListener) => KeyMigration;
   readonly scimUsers: ScimUsers;
   readonly scimGroups: ScimGroups;
   readonly teams: Teams;
@@ -288,12 +291,14 @@ function accessServices(
   const managedKeys = new ManagedKeys(dependencies, stores.apiKeys);
   const invitations = new Invitations(dependencies, { ...stores, sharedReports });
   const scimUsers = new ScimUsers(dependencies, { ...stores, sharedReports });
-  const owners = new Owners({ ...dependencies, ...stores, sharedReports, links, scimUsers });
+  const owners = new Owners({ ...dependencies, ...stores, sharedReports, links });
   return {
     ...stores,
     managedKeys,
     owners,
     invitations,
     scimUsers,
+    newKeyMigration: (listener: JobListener) =>
+      new KeyMigration({ ...dependencies, ...stores, ...listener, timers: systemTimers }),
   };
 }

@@ -10,6 +10,7 @@ const jobs: Readonly<Record<JobName, { readonly reason: HealthReason; readonly w
   linkRetention: { reason: 'RetentionFailing', work: 'apply links.keepExpiredDays' },
   coldExpiry: { reason: 'RetentionFailing', work: 'collect the expired links in chunks' },
   aliasScan: { reason: 'RetentionFailing', work: 'record the existing aliases' },
+  keyMigration: { reason: 'RetentionFailing', work: 'convert the stored API keys' },
   streamRetention: { reason: 'RetentionFailing', work: 'delete expired streams and unused message parts' },
 };
 

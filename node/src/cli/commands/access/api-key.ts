@@ -7,6 +7,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { mayNamePerson } from '@shortlink/common/owner-names.ts';
 import { roles, rolesHelp } from '@shortlink/common/roles.ts';
 import { signedTokenLimits } from '@shortlink/common/token-id.ts';
 import { clientOf } from '../../client/api-client.ts';
@@ -37,7 +38,7 @@ const personalFlag = {
 const applicationFlag = {
   kind: 'bool',
   default: false,
-  help: 'The key permanently belongs to no person, even if its creator ID is an email address or person:ADDRESS.',
+  help: 'The key permanently belongs to no person, even if its creator ID is an email address.',
 } as const;
 
 export const apiKeyCreate = command({
@@ -61,7 +62,7 @@ export const apiKeyCreate = command({
     'creator-id': {
       kind: 'string',
       verbatim: true,
-      help: 'Creator of the links made with this key. Defaults to NAME.',
+      help: 'Creator of the links made with this key. Defaults to NAME. An email address makes it that person’s key.',
     },
     'requests-per-minute': { ...rateFlag, default: 0 },
     application: applicationFlag,
@@ -91,7 +92,8 @@ export const apiKeyCreate = command({
     if (role !== flags.role || (role === undefined) === (grants === undefined))
       throw new CliError('usage', `specify either --role (${roles.join(', ')}) or --grants`);
     const body = { name: args.name, role, grants, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
-    await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true, printsWarnings: true });
+    // The node rejects the name of an unknown person.
+    if (!mayNamePerson(body.creatorId ?? '')) await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true });
     const requestsPerMinute = flags['requests-per-minute'] || undefined;
     const key = await clientOf(apiOf(flags)).createApiKey({
       body: { ...body, requestsPerMinute, application: flags.application || undefined },
@@ -126,6 +128,10 @@ export const apiKeyList = command({
         ),
       ),
     );
+    const warnings = apiKeys.flatMap(({ id, name, suspension }) =>
+      suspension === undefined ? [] : `the key ${name} (${id}) is suspended: ${suspension}`,
+    );
+    printWarnings(io, { warnings });
   },
 });
 
@@ -161,13 +167,20 @@ export const apiKeyLimit = command({
 
 export const apiKeyDetach = command({
   path: ['api-key', 'detach'],
-  summary: 'Permanently make a person’s API key the key of an application',
-  details: ['The key keeps its creator ID. Offboarding the person, or changing their role, no longer affects it.'],
+  summary: 'Permanently make a person’s or a suspended API key the key of an application',
+  details: [
+    'The key keeps its token, and has its own role again. If its creator ID is a person’s, it gets the creator ID key:ID, and the links stay with the person.',
+  ],
   args: [idArgument],
   flags: clientFlags,
   run: async ({ flags, args, io }) => {
     const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body: { application: true } });
-    printResult(io, flags.output, key, () => `the key ${key.name} (${key.id}) now belongs to an application`);
+    printResult(
+      io,
+      flags.output,
+      key,
+      () => `the key ${key.name} (${key.id}) now belongs to an application, with the creator ID ${key.creatorId}`,
+    );
   },
 });
 

@@ -34,18 +34,6 @@ test.for(['single sign-on', 'an invitation'])(
   },
 );
 
-test('an invited person who follows an account without their address is named until they are disabled', async () => {
-  const { api, accept, invite, run, id } = await start();
-  const ann = await accept(await invite());
-  const bob = await api.scimUsers.create({ userName: 'bob', externalId: 'bob', emails: [{ value: email }] }, options);
-  await api.scimUsers.update(bob.id, (old) => ({ ...old, emails: [] }), options);
-  await api.scimUsers.delete(await api.scimUsers.create({ userName: email, externalId: 'ann' }, options), options);
-  expect((await run('user list')).err).toContain(`run shortlink user disable ${id}`);
-  expect(await run(`user disable ${id}`)).toMatchObject({ exitCode: 0 });
-  expect(await rolesOf(ann)).toEqual([401]);
-  expect((await run('user list')).err).toBe('');
-});
-
 test('a transfer from a person’s address prints no warning', async () => {
   const { admin, accept, invite, run } = await start();
   await (await accept(await invite())).createLink({ body: { url } });
@@ -53,6 +41,16 @@ test('a transfer from a person’s address prints no warning', async () => {
   const line = `link transfer --from ${email} --to team:marketing`;
   expect(await run(`${line} --dry-run`)).toMatchObject({ exitCode: 0, err: '' });
   expect(await run(line)).toMatchObject({ out: expect.stringContaining('transferred 1 link'), err: '' });
+});
+
+test('the links of a deleted team can be transferred, also twice', async () => {
+  const { admin, run } = await start();
+  await admin.createLinks({ body: { links: Array.from({ length: 321 }, () => ({ url, creatorId: 'team:gone' })) } });
+  for (const count of [321, 0])
+    expect(await run('link transfer --from team:gone --to archive')).toMatchObject({
+      exitCode: 0,
+      out: expect.stringContaining(`transferred ${count} links`),
+    });
 });
 
 test('an invited person changes their address with a second invitation and a merge', async () => {

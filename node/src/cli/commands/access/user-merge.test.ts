@@ -91,12 +91,11 @@ test('a literal address warns once, and person: names its holder, not someone wi
   expect((await run(`user disable ${email}`)).out).toContain(userId);
 });
 
-test('a role change lists the keys that it changed, and offboarding keeps the key of an application', async () => {
+test('offboarding keeps the key of an application', async () => {
   const { run, invite, addPerson } = await start();
   await invite('editor');
   const { id } = await addPerson('viewer');
   await run(`api-key create newsletter --role editor --creator-id ${email} --application`);
-  expect((await run(`user update ${email} --role member`)).out).toContain(`(${id}) to read owner=ann`);
   await run(`api-key detach ${id}`);
   await run(`user delete ${email}`);
   expect((await run('api-key list')).out.match(/active/g)).toHaveLength(2);
@@ -111,13 +110,6 @@ test('user invite requires a role for someone whose provider is gone, and keeps 
   expect((await run('user list')).out).toContain('Anne');
   const browser = await accept(JSON.parse(out) as { token: string });
   expect(await browser.getSession()).toMatchObject({ userId: id, role: 'editor' });
-});
-
-test('user delete lists the admin key of the invited entry that it disables too', async () => {
-  const { run, invite, accept, singleSignOn } = await start();
-  const key = await (await accept(await invite('admin'))).createApiKey({ body: { name: 'spare', role: 'admin' } });
-  const { userId } = await (await singleSignOn({ email_verified: undefined })).getSession();
-  expect((await run(`user delete ${userId}`)).out).toContain(key.id);
 });
 
 test('a transfer counts each link once if user:ID is not the owner ID', async () => {

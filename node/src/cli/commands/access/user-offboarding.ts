@@ -25,7 +25,7 @@ const offboardingFlags = {
 
 export const userDisable = command({
   path: ['user', 'disable'],
-  summary: 'Reject a user’s sign-ins, and revoke their sessions, personal keys, address keys and personal reports',
+  summary: 'Reject a user’s sign-ins, and revoke their sessions, keys and personal reports',
   args: [userArgument],
   flags: offboardingFlags,
   run: async ({ flags, args, io }) => {
@@ -34,8 +34,7 @@ export const userDisable = command({
     if (flags['keep-reports']) await takeOverReports(client, io, id);
     const user = await client.updateUser({ id, body: { disabled: true } });
     const revoked = (user.revokedKeys ?? []).map((key) => `revoked API key ${key.name} (${key.id})`);
-    const others = (user.alsoDisabledIds ?? []).map((other) => `disabled ${other}, which has the same address`);
-    const done = [`disabled ${user.name} (${user.id})`, ...revoked, ...others].join('\n');
+    const done = [`disabled ${user.name} (${user.id})`, ...revoked].join('\n');
     printResult(io, flags.output, user, () => withIntegrations(done, user.integrations));
     printWarnings(io, { warnings: user.remainingAccess?.map(({ message }) => message) });
     if (user.integrations === undefined) io.err(notListed(user.id));
@@ -51,13 +50,12 @@ export const userEnable = command({
     const client = clientOf(apiOf(flags));
     const user = await client.updateUser({ id: await requireUserId(client, args.user), body: { disabled: false } });
     printResult(io, flags.output, user, () => `enabled ${user.name} (${user.id})`);
-    printWarnings(io, { warnings: user.remainingAccess?.map(({ message }) => message) });
   },
 });
 
 export const userDelete = command({
   path: ['user', 'delete'],
-  summary: 'Delete a user’s profile, sessions, personal keys, address keys and personal reports',
+  summary: 'Delete a user’s profile, sessions, keys and personal reports',
   details: ['Their links are kept. Unlike a disabled user, they can sign in again if the provider allows it.'],
   args: [userArgument],
   flags: offboardingFlags,
@@ -65,12 +63,8 @@ export const userDelete = command({
     const client = clientOf(apiOf(flags));
     const id = await requireUserId(client, args.user);
     if (flags['keep-reports']) await takeOverReports(client, io, id);
-    const list = async (): Promise<UserIntegrations | undefined> =>
-      client.getUserIntegrations({ id }).catch(() => undefined);
-    const before = await list();
     await warningClientOf(apiOf(flags), io).deleteUser({ id });
-    const after = await list();
-    const integrations = before && after && outlasting(before, after);
+    const integrations = await client.getUserIntegrations({ id }).catch(() => undefined);
     printResult(io, flags.output, { id, integrations }, () => withIntegrations(`deleted ${id}`, integrations));
     if (integrations === undefined) io.err(notListed(id));
   },
@@ -90,14 +84,6 @@ export const userIntegrations = command({
     printResult(io, flags.output, integrations, () => integrationsTable(integrations));
   },
 });
-
-/** Only the list from before a deletion covers the entries that are offboarded with the user, but it has what was revoked. */
-function outlasting(
-  { webhooks, serviceKeys, invitedUsers }: UserIntegrations,
-  after: UserIntegrations,
-): UserIntegrations {
-  return { ...after, webhooks, serviceKeys, ...(invitedUsers && { invitedUsers }) };
-}
 
 /** Skips suspended reports, which may have been stopped on purpose by revoking a leaked key. */
 async function takeOverReports(client: Methods, io: Io, userId: string): Promise<void> {
@@ -128,7 +114,7 @@ function integrationsTable({
     [
       ...webhooks.map(({ id, url, createdAt }) => cells('webhook', id, url, undefined, createdAt)),
       ...serviceKeys.map(({ id, name, role, createdAt }) => cells('service key', id, name, role, createdAt)),
-      ...addressKeys.map(({ id, name, role, createdAt }) => cells('address key', id, name, role, createdAt)),
+      ...addressKeys.map(({ id, name, role, createdAt }) => cells('own key', id, name, role, createdAt)),
       ...invitedUsers.map(({ id, email, role, createdAt, pending }) =>
         cells(pending ? 'unused invitation' : 'invited person', id, email, role, createdAt),
       ),

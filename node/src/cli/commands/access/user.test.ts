@@ -162,50 +162,14 @@ test('invites a person twice, changes their role and teams, and cancels the invi
 });
 
 test.each([false, true])('disabling by address revokes its keys (with single sign-on: %s)', async (usesProvider) => {
-  await run('api-key create Ann --role editor --creator-id ann@example.com');
-  if (usesProvider) await signedIn(api, 'ann', ['members']);
-  expect((await run('user integrations ann@example.com')).out).toMatch(/address key .* Ann/);
+  const create = async () => run('api-key create Ann --role editor --creator-id ann@example.com');
+  expect(await create()).toMatchObject({
+    exitCode: exitCodes.usage.code,
+    err: expect.stringContaining('--application'),
+  });
+  await (usesProvider ? signedIn(api, 'ann', ['members']) : run('user invite ann@example.com'));
+  expect((await create()).err).toContain('whose role is member');
+  expect((await run('user integrations ann@example.com')).out).toMatch(/own key .* Ann/);
   expect((await run('user disable ann@example.com')).out).toMatch(/^disabled .*\nrevoked API key Ann /);
   expect((await run('user list')).out).not.toContain('enabled');
 });
-
-test('JSON output lists the holder of an address key only on request', async () => {
-  await run('api-key create Newsletter --role editor --creator-id newsletter@example.com');
-  await signedIn(api, 'ann', ['members']);
-  expect(JSON.parse((await run('user list --output json')).out)).toMatchObject({ users: [{ name: 'ann' }] });
-  expect((await run('user list --output json --key-holders')).out).toContain('newsletter@example.com');
-  expect((await run('user list')).out).toContain('newsletter@example.com');
-});
-
-test('the list warns of a key that exceeds the role from single sign-on, until it is revoked', async () => {
-  const email = 'ann@example.com';
-  for (const role of ['admin', 'viewer']) await run(`api-key create ${role} --role ${role} --creator-id ${email}`);
-  expect((await run('user list')).err).toBe('');
-  const profile = { issuer: userPolicy.issuer, subject: 'ann', name: 'Ann', email, groups: ['editors'] };
-  await signIn(api, { ...profile, verifiedAddress: email }, Infinity);
-  const { err } = await run('user list');
-  expect(err).toContain(`an API key of ${email} exceeds their role`);
-  await run(err.slice(err.indexOf('api-key revoke')));
-  expect((await run('user list')).err).toBe('');
-  expect((await run('api-key list')).out).toMatch(/viewer .* active/);
-});
-
-test.each([
-  ['disabled', 'editor'],
-  ['deactivated', 'custom'],
-] as const)(
-  'the list warns that someone who is stored as %s still has a key (%s), until it is revoked',
-  async (how, role) => {
-    const call = { deadlineMs: Infinity };
-    const grants = role === 'custom' ? ['read'] : undefined;
-    const { key, token } = await api.apiKeys.create({ name: 'Ann', role, grants, creatorId: 'Ann@example.com' }, call);
-    const { id } = await signedIn(api, 'ann', ['members']);
-    await (how === 'disabled' ? api.users.setDisabled(id, true, call) : api.users.deactivations.set('ann', true, call));
-    expect((await run('whoami', token)).exitCode).toBe(0);
-    const { err } = await run('user list');
-    expect(err).toMatch(new RegExp(`^[^\\n]*is ${how}, but .*api-key revoke ${key.id}$`));
-    await run('user disable ann@example.com');
-    expect((await run('whoami', token)).exitCode).toBe(exitCodes.failed.code);
-    expect((await run('user list')).err).toBe('');
-  },
-);

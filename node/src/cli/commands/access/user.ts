@@ -8,14 +8,13 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { invitationUrl } from '@shortlink/common/invitation-url.ts';
-import { counted } from '@shortlink/common/plural.ts';
 import { roles, rolesHelp } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { shellWord } from '@shortlink/common/shell-word.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
-import { idIn, peopleNamed, requireUserId, selectedAmong } from '../../client/find-owner.ts';
+import { peopleNamed, requireUserId } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
@@ -26,19 +25,10 @@ export const userList = command({
   path: ['user', 'list'],
   summary: 'List people',
   args: [],
-  flags: {
-    'key-holders': {
-      kind: 'bool',
-      default: false,
-      help: 'In JSON output, also list email addresses that only have an API key, which may belong to an application.',
-    },
-    ...clientFlags,
-  },
+  flags: clientFlags,
   run: async ({ flags, io }) => {
     const users = await allPeople(clientOf(apiOf(flags)));
-    // A script that disables every unknown user would permanently revoke the keys of applications.
-    const listed = users.filter(({ keysOnly }) => flags['key-holders'] || keysOnly !== true);
-    printResult(io, flags.output, { users: listed }, () =>
+    printResult(io, flags.output, { users }, () =>
       renderTable(
         ['id', 'name', 'email', 'role', 'status', 'last sign-in'],
         users.map((user) =>
@@ -53,29 +43,27 @@ export const userList = command({
         ),
       ),
     );
-    printWarnings(io, { warnings: users.flatMap((user) => [...accessWarnings(user), ...entryWarnings(user, users)]) });
-    if (flags.output === 'json' && listed.length < users.length)
-      printWarnings(io, {
-        warnings: [`omitted ${counted(users.length - listed.length, 'key holder')}; to list them, pass --key-holders`],
-      });
+    const warnings = users.flatMap((user) => [...accessWarnings(user), ...entryWarnings(user, users)]);
+    printWarnings(io, { warnings: [...invitationWarnings(users), ...warnings] });
   },
 });
 
-function accessWarnings(user: User): readonly string[] {
-  const {
-    email,
-    disabled,
-    addressKeys = [],
-    keyIdsAboveRole = [],
-    remainingKeys = [],
-    remainingWebhookIds = [],
-  } = user;
-  const ids = disabled ? addressKeys.filter(({ status }) => status === 'active').map(({ id }) => id) : keyIdsAboveRole;
-  const problem = disabled
-    ? `${email} is ${statusOf(user)}, but an API key of that address still works`
-    : `an API key of ${email} exceeds their role`;
+function invitationWarnings(users: readonly User[]): readonly string[] {
+  const namesOf = (people: readonly User[]): string => people.map(({ name }) => name).join(', ');
+  const suspended = users.filter((user) => user.suspended);
+  const standIns = users.filter((user) => user.standIn && !user.disabled);
+  const remedy = 'they must use single sign-on; to admit guests, set auth.invitations=true';
   return [
-    ...ids.map((id) => `${problem}; to revoke it, run shortlink api-key revoke ${shellWord(id)}`),
+    suspended.length > 0 &&
+      `invitations are off, so these people and their keys are suspended: ${namesOf(suspended)}; ${remedy}`,
+    standIns.length > 0 &&
+      `these invited administrators will be suspended once an administrator has used single sign-on: ${namesOf(standIns)}`,
+  ].filter((text) => text !== false);
+}
+
+function accessWarnings(user: User): readonly string[] {
+  const { remainingKeys = [], remainingWebhookIds = [] } = user;
+  return [
     ...remainingWebhookIds.map((id) => `the webhook ${id} of ${user.name} still receives events; delete or replace it`),
     ...remainingKeys.map(
       ({ name, id }) =>
@@ -86,16 +74,10 @@ function accessWarnings(user: User): readonly string[] {
 
 function entryWarnings(user: User, users: readonly User[]): readonly string[] {
   const { id, name, email = name, duplicateIds = [], unfinishedMerge, invitationInvalid } = user;
-  // The keys that outlast an offboarded person have a warning of their own.
-  const isOpen = (other: User): boolean =>
-    (!user.disabled && !other.disabled) || [user, other].some(({ disabled, keysOnly }) => !disabled && !keysOnly);
+  const isOpen = (other: User): boolean => !user.disabled || !other.disabled;
   const warnings = duplicateIds
     .flatMap((otherId) => users.filter((other) => other.id === otherId && id < otherId && isOpen(other)))
     .map((other) => `${id} and ${other.id} share an address; if both are ${email}, ${duplicateAdvice(user, other)}`);
-  if (user.invited === true && user.emailOutdated === true && !user.disabled)
-    warnings.push(
-      `${id} follows a SCIM account that no longer has the address ${email}, so deactivating another account with that address leaves their access; if they have left, run shortlink user disable ${shellWord(id)}, and if they were renamed, merge them with their new entry`,
-    );
   if (unfinishedMerge !== undefined)
     warnings.push(
       `a merge into ${name} was interrupted; run shortlink user merge ${shellWord(unfinishedMerge)} --into ${shellWord(id)}`,
@@ -114,9 +96,10 @@ function duplicateAdvice(user: User, other: User): string {
   return `run shortlink link transfer --from person:${shellWord(former.id)} --to person:${shellWord(current.id)}, and then shortlink user delete ${shellWord(former.id)}`;
 }
 
-function statusOf({ deactivated, disabled, pending, addressKeys = [] }: User): string {
+function statusOf({ deactivated, disabled, suspended, pending, addressKeys = [] }: User): string {
   if (deactivated === true) return 'deactivated';
   if (disabled) return 'disabled';
+  if (suspended === true) return 'suspended';
   return pending === true && addressKeys.length === 0 ? 'invited' : 'enabled';
 }
 
@@ -150,9 +133,7 @@ export const userInvite = command({
     const expiresAt = expiryOf(flags);
     const api = apiOf(flags);
     const client = clientOf(api);
-    // The URL for a successor must not sign them in as the person who had the address.
-    const named = await peopleNamed(client, email);
-    const people = selectedAmong(named.filter(({ emailOutdated }) => !emailOutdated || idIn(email) !== undefined));
+    const people = await peopleNamed(client, email);
     const known =
       people.find(({ invited }) => invited) ??
       people.find(({ providerGone, emailUnverified }) => providerGone && !emailUnverified);
@@ -225,11 +206,7 @@ export const userUpdate = command({
       id: await requireUserId(client, args.user),
       body: { name, role, addTeams, removeTeams },
     });
-    const changed = (user.changedKeys ?? []).map(
-      (key) =>
-        `changed API key ${key.name} (${key.id}) to ${key.role === 'custom' ? key.grants?.join(', ') : key.role}`,
-    );
-    printResult(io, flags.output, user, () => [`updated ${user.name} (${user.id})`, ...changed].join('\n'));
+    printResult(io, flags.output, user, () => `updated ${user.name} (${user.id})`);
     printWarnings(io, { warnings: user.remainingAccess?.map(({ message }) => message) });
   },
 });

@@ -49,7 +49,7 @@ export const linkExportClicks = command({
     const { rows, out = '-' } = flags;
     const format = given.has('format') ? flags.format : formatOfFile(out, 'csv');
     const mark = format === 'csv' && out !== '-' && !flags['no-bom'] ? '\uFEFF' : '';
-    await checkOwners(apiOf(flags), io, [flags['creator-id']], { mustExist: true });
+    await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const api = queryClientOf(apiOf(flags), io);
     const codes = await codesOf(apiOf(flags), flags.codes);
     const code = await codeOf(apiOf(flags), args.code);

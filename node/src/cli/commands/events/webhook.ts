@@ -41,7 +41,7 @@ const create = command({
   },
   run: async ({ flags, args, io }) => {
     const body = { url: args.url, types: typesOf(flags), creatorId: flags['creator-id'] };
-    await checkOwners(apiOf(flags), io, [body.creatorId], { mustExist: true });
+    await checkOwners(apiOf(flags), io, [body.creatorId]);
     const created = await clientOf(apiOf(flags)).createWebhook({ body });
     printResult(io, flags.output, created, () => secretText(created));
   },
@@ -100,7 +100,7 @@ const update = command({
     const body = { url: flags.url, types: typesOf(flags), creatorId: flags['all-owners'] ? null : owner };
     if (Object.values(body).every((value) => value === undefined))
       throw new CliError('usage', 'specify --url, --type, --creator-id or --all-owners');
-    await checkOwners(apiOf(flags), io, [owner], { mustExist: true });
+    await checkOwners(apiOf(flags), io, [owner]);
     const webhook = await clientOf(apiOf(flags)).updateWebhook({ id: args.id.trim(), body });
     printResult(io, flags.output, webhook, () => renderPairs(pairsOf(webhook)));
   },

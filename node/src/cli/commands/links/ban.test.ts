@@ -5,6 +5,7 @@ import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../../servers/testing/api-fixture.ts';
 import { signedIn } from '../../../servers/testing/signed-in.ts';
 import { servedDomains } from '../../../services/bans/domain-destinations.ts';
+import { migrateKeys } from '../../../services/people/key-migration.ts';
 import { currentMap } from '../../../services/shared/find-shard.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
@@ -120,6 +121,7 @@ test.each(['address', 'ID'])('a ban by %s covers every spelling in a person’s 
     await api.links.create({ url, creatorId }, call);
     if (creatorId === spellings[0]) await api.apiKeys.revoke(key.id, call);
   }
+  await migrateKeys(api, () => call);
   const owner = by === 'ID' ? `user:${api.users.idOfAddress('eve@example.com')}` : 'eve@example.com';
   expect(await run(`ban add owner ${owner}`)).toMatchObject({ out: expect.stringContaining('3 links'), err: '' });
   expect(bannedValues()).toEqual(spellings);
@@ -129,16 +131,13 @@ test.each(['address', 'ID'])('a ban by %s covers every spelling in a person’s 
   expect(bannedValues()).toEqual([]);
 });
 
-test.each(['user invite', 'api-key create Eve --role member --creator-id'])(
-  'the ban of an account that only claims an address names the entry from "%s", without banning it',
-  async (add) => {
-    await run(`${add} eve@example.com`);
-    const other = add === 'user invite' ? `user:${api.users.idOfAddress('eve@example.com', 1)}` : 'eve@example.com';
-    const { id } = await signedIn(api, 'eve', ['editors']);
-    for (const flag of ['--dry-run', '--keep-links'])
-      expect((await run(`ban add owner user:${id} ${flag}`)).err).toContain(`does not cover ${other},`);
-    expect(bannedValues()).toEqual([`user:${id}`]);
-    expect((await run(`ban add owner ${other} --keep-links`)).err).toBe('');
-    expect(bannedValues()).toEqual([`user:${id}`, other].toSorted());
-  },
-);
+test('the ban of an account that only claims an address names the invited entry, without banning it', async () => {
+  await run('user invite eve@example.com');
+  const other = `user:${api.users.idOfAddress('eve@example.com', 1)}`;
+  const { id } = await signedIn(api, 'eve', ['editors']);
+  for (const flag of ['--dry-run', '--keep-links'])
+    expect((await run(`ban add owner user:${id} ${flag}`)).err).toContain(`does not cover ${other},`);
+  expect(bannedValues()).toEqual([`user:${id}`]);
+  expect((await run(`ban add owner ${other} --keep-links`)).err).toBe('');
+  expect(bannedValues()).toEqual([`user:${id}`, other].toSorted());
+});

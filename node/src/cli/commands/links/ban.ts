@@ -9,6 +9,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { parseOwner } from '@shortlink/common/owner-names.ts';
 import { counted } from '@shortlink/common/plural.ts';
 import { emailAddress } from '@shortlink/common/user-ids.ts';
 import { clientOf } from '../../client/api-client.ts';
@@ -219,7 +220,7 @@ async function bansOf(
     (id) => `the ban does not cover ${id}, which has the same email address; if that is the same person, ban it too`,
   );
   gaps.push(...selected.warnings);
-  if (!isPerson && owner.value.startsWith('person:') && owner.value.includes('@'))
+  if (!isPerson && parseOwner(owner.value).kind === 'personAt')
     gaps.push(`${owner.value} does not identify one person, so it is only a creator ID; see shortlink user list`);
   else if (!isPerson && uncovered.length === 0 && owner.value.includes('@'))
     gaps.push(`no user has the address ${owner.value}, so the ban does not cover a person who signs in with it later`);

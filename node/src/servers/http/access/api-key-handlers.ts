@@ -8,10 +8,14 @@ import { creatorIdOf, looksLikeUser } from '@shortlink/common/user-ids.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { apiKeyPrefix } from '../../../services/people/api-keys.ts';
 import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/people/api-keys.ts';
-import { isEnabled } from '../../../services/people/directory.ts';
-import { describePerson, findPerson, holderFieldsOf, lostAddressWarnings } from '../../../services/people/people.ts';
+import { detachKey } from '../../../services/people/held-keys.ts';
+import { describePerson } from '../../../services/people/people.ts';
+import { keySuspension, loadHolder } from '../../../services/people/suspensions.ts';
+import type { User } from '../../../services/people/users.ts';
+import { linearizable } from '../../../services/shared/dependencies.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
-import { checkGrants, grantWarning, ownerOf } from '../../auth/grants.ts';
+import { checkGrants, formatGrant, grantWarning, ownerOf, parseGrant } from '../../auth/grants.ts';
+import { limitedTo } from '../../auth/user-principals.ts';
 import { describeKey } from '../../shared/describe-change.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 import type { PeopleServices } from './people-services.ts';
@@ -37,34 +41,40 @@ export function apiKeyJson(apiKeys: ApiKeys, key: ApiKey): Json<typeof apiKey> {
   };
 }
 
+/** Like `apiKeyJson`, and looks up whether the key is suspended. */
+export async function checkedKeyJson(stores: PeopleServices, given: ApiKey): Promise<Json<typeof apiKey>> {
+  const { apiKeys } = stores;
+  if (apiKeys.statusOf(given) !== 'active') return apiKeyJson(apiKeys, given);
+  await loadHolder(stores, given);
+  // Loading may have given the key its holder.
+  const key = apiKeys.isUnbound(given) ? (apiKeys.peek(given.id) ?? given) : given;
+  const suspension = keySuspension(stores, key);
+  return { ...apiKeyJson(apiKeys, key), ...(suspension !== undefined && { status: 'suspended', suspension }) };
+}
+
 export function apiKeyHandlers(stores: PeopleServices): Handlers<typeof apiKeyOperations> {
   const { apiKeys, authenticator } = stores;
-  const toJson = (key: ApiKey): Json<typeof apiKey> => apiKeyJson(apiKeys, key);
+  const toJson = async (key: ApiKey): Promise<Json<typeof apiKey>> => checkedKeyJson(stores, key);
   return {
-    createApiKey: async ({ body }, { options, describeChange, namedPeople }) => {
+    createApiKey: async ({ body }, { options, describeChange }) => {
       // Without this check, anyone could create an admin key while authentication is disabled, and the key would remain
       // valid after authentication is enabled.
       if (!authenticator.isConfigured) throw authenticationDisabled('API keys');
-      const request = newKeyOf(body);
-      const named = namedPeople?.find((user) => creatorIdOf(user) === request.creatorId);
-      const holder = await holderFieldsOf(stores, request.creatorId, named, options);
-      const warnings = await successorWarnings(stores, { ...request, ...holder }, options);
-      const { key, token } = await apiKeys.create({ ...request, ...holder }, options);
+      const { request, holder } = await newKeyOf(stores, body, options);
+      const { key, token } = await apiKeys.create(request, options);
       describeKey(describeChange, key);
-      return { ...toJson(key), token, ...(warnings.length > 0 && { warnings }) };
+      return { ...apiKeyJson(apiKeys, key), token, warnings: holder && limitWarnings(stores, key, holder) };
     },
     listApiKeys: async ({ limit, cursor }, { options }) => {
       const { keys, next } = await apiKeys.list({ limit, after: cursor }, options);
-      return { apiKeys: keys.map(toJson), nextCursor: next };
+      return { apiKeys: await Promise.all(keys.map(toJson)), nextCursor: next };
     },
     getApiKey: async ({ id }, { options }) => toJson(await apiKeys.get(id, options)),
     updateApiKey: async ({ id, body: { expiresAt, requestsPerMinute, application } }, { options, describeChange }) => {
       describeChange(`${apiKeyPrefix}${id}`);
-      const key = await apiKeys.update(
-        id,
-        { expiresAtMs: expiresAt, requestsPerMinute, isApplication: application },
-        options,
-      );
+      let key = application && (await detachKey(stores, await apiKeys.get(id, linearizable(options)), options));
+      if (key === undefined || expiresAt !== undefined || requestsPerMinute !== undefined)
+        key = await apiKeys.update(id, { expiresAtMs: expiresAt, requestsPerMinute }, options);
       describeKey(describeChange, key);
       return toJson(key);
     },
@@ -75,31 +85,19 @@ export function apiKeyHandlers(stores: PeopleServices): Handlers<typeof apiKeyOp
   };
 }
 
-/** Describes what a person's new key would share with their predecessor or successor at an address. */
-async function successorWarnings(
-  stores: PeopleServices,
-  { creatorId, holderId, isApplication }: NewApiKey,
+function limitWarnings({ users }: PeopleServices, key: ApiKey, holder: User): readonly string[] | undefined {
+  const role = users.roleOf(holder);
+  const accessOf = (one: ApiKey): string => JSON.stringify([one.role, one.grants?.map(parseGrant)]);
+  if (role === undefined || accessOf(limitedTo(key, role)) === accessOf(key)) return undefined;
+  return [`the key has at most the access of ${describePerson(holder)}, whose role is ${role}`];
+}
+
+/** Resolves the person whom the creator ID or the owner grant names. */
+async function newKeyOf(
+  { owners }: PeopleServices,
+  body: Json<typeof newApiKey>,
   options: RequestOptions,
-): Promise<readonly string[]> {
-  if (holderId === undefined || isApplication === true) return [];
-  const { apiKeys } = stores;
-  // A predecessor may know any application key, because a stored one need not name its person.
-  const others = (await apiKeys.listWritingAs(creatorId, options)).filter(
-    (key) => apiKeys.holderIdOf(key) !== holderId,
-  );
-  const holder = await findPerson(stores, holderId, options);
-  const offboarded =
-    holder === undefined || isEnabled(holder)
-      ? []
-      : [`this gives the access of ${describePerson(holder)}, who has been offboarded; for a successor, revoke it`];
-  return [...others.map(sharingWarning), ...lostAddressWarnings(holder), ...offboarded];
-}
-
-function sharingWarning({ name, id, creatorId }: ApiKey): string {
-  return `the API key ${name} (${id}) shares the links and teams of ${creatorId}; revoke or replace it if another person knows it`;
-}
-
-function newKeyOf(body: Json<typeof newApiKey>): NewApiKey {
+): Promise<{ readonly request: NewApiKey; readonly holder: User | undefined }> {
   const { name, role, grants, creatorId, expiresAt, requestsPerMinute } = body;
   if (looksLikeUser(name))
     throw new ServiceError('invalid', `the name "${name}" looks like a person's; choose one without "user:"`, {
@@ -108,7 +106,11 @@ function newKeyOf(body: Json<typeof newApiKey>): NewApiKey {
   const owner = ownerOf(checkGrants(grants ?? []));
   for (const [i, warning] of (grants ?? []).map(grantWarning).entries())
     if (warning !== undefined) throw new ServiceError('invalid', warning, { field: `grants[${i}]` });
-  if (owner !== undefined && creatorId !== undefined && creatorId !== owner)
+  const holderOf = async (text: string): Promise<User | undefined> =>
+    owners.holderFor(text, body.application === true, options);
+  const named = creatorId ?? owner ?? name;
+  const holder = await holderOf(named);
+  if (owner !== undefined && owner !== named && (holder === undefined || (await holderOf(owner))?.id !== holder.id))
     throw new ServiceError('invalid', `creatorId must match the owner in the grants, "${owner}"`, {
       field: 'creatorId',
     });
@@ -116,15 +118,21 @@ function newKeyOf(body: Json<typeof newApiKey>): NewApiKey {
     const message = `a ${role} named "${name}" would own every link that has no creator; choose another name or set creatorId`;
     throw new ServiceError('invalid', message, { field: 'creatorId' });
   }
-  return {
+  const ownerId = holder === undefined ? named : creatorIdOf(holder);
+  const request = {
     name,
     role: role ?? 'custom',
-    grants,
-    creatorId: creatorId ?? owner ?? name,
+    grants: grants?.map((text) => {
+      const grant = parseGrant(text);
+      return grant?.item === 'owner' && grant.value !== ownerId ? formatGrant({ ...grant, value: ownerId }) : text;
+    }),
+    creatorId: ownerId,
+    holderId: holder?.id,
     isApplication: body.application,
     expiresAtMs: expiresAt ?? undefined,
     requestsPerMinute,
-  };
+  } as const;
+  return { request, holder };
 }
 
 function optionalTimestamp(ms: number | undefined): string | undefined {

@@ -194,26 +194,6 @@ describe('single sign-on', () => {
 });
 
 describe('an address that the provider does not report as verified', () => {
-  test.each([
-    ['disabling', undefined, 401],
-    ['deleting', undefined, 401],
-    ['disabling', false, 'admin'],
-  ])('%s its account with email_verified %j leaves the invited person with %j', async (way, verified, expected) => {
-    const { admin, invite, accept, using, singleSignOn } = await startPeople();
-    const invited = await accept(await invite('admin'));
-    const key = using(await invited.createPersonalKey(laptop));
-    const { userId: id = '' } = await (await singleSignOn({ email_verified: verified })).getSession();
-    await (way === 'deleting' ? admin.deleteUser({ id }) : admin.updateUser({ id, body: { disabled: true } }));
-    expect(await rolesOf(invited, key)).toEqual([expected, expected]);
-  });
-
-  test('does not let an invited administrator lock themselves out', async () => {
-    const { invite, accept, singleSignOn } = await startPeople();
-    const invited = await accept(await invite('admin'));
-    const { userId: id = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
-    expect(await statusOf(invited.deleteUser({ id }))).toBe(412);
-  });
-
   test('does not let a disabled person return as a new one', async () => {
     const { admin, invite, singleSignOn, id } = await startPeople();
     await invite();

@@ -24,11 +24,11 @@ export function invitationHandlers(services: PeopleServices): Handlers<typeof in
     return defined(principal, 'the caller').id;
   };
   const respond = (issued: IssuedInvitation, context: Context): Json<typeof invitation> => {
-    const { userId, token, expiresAtMs, warnings } = issued;
+    const { userId, token, expiresAtMs } = issued;
     const expiresAt = formatTimestamp(expiresAtMs);
     context.describeChange(`${userPrefix}${userId}`, { expiresAt });
     const url = apiUrl ? invitationUrl(apiUrl, token) : undefined;
-    return { userId, token, url, expiresAt, warnings: unlessEmpty(warnings) };
+    return { userId, token, url, expiresAt };
   };
   const isAdmin = adminTest(authenticator);
   const countFailure = (error: unknown): never => {
@@ -79,7 +79,7 @@ export function invitationHandlers(services: PeopleServices): Handlers<typeof in
 
 /**
  * An adopted creator ID becomes the owner ID. The links are moved instead if it is a deleted person's `user:ID`, which is
- * never reused, or if that person left a key that would then act as the new one.
+ * never reused, or if a key has it, and would then act as the new person.
  */
 async function inviteAndAdopt(
   { apiKeys, invitations, owners }: PeopleServices,
@@ -90,18 +90,16 @@ async function inviteAndAdopt(
   { readonly issued: IssuedInvitation } & Pick<Json<typeof invitation>, 'adopted' | 'adoptable' | 'warnings'>
 > {
   const found = await owners.adoptableAt(person.email, options);
-  const preassigned = adopt === undefined ? await owners.preassignedAt(person.email, options) : undefined;
   const chosen = adopt === true ? found[0] : undefined;
   const chosenId = chosen?.creatorIds[0];
   const from = userIdOf(chosenId) !== undefined || chosen?.leftKeys[0] !== undefined ? chosenId : undefined;
-  const adoptedId = adopt === false || from !== undefined ? null : (chosen ?? preassigned)?.creatorIds[0];
+  const adoptedId = from === undefined ? chosenId : undefined;
   const issued = await invitations.invite({ ...person, adoptedId }, { issuerId, expiresAtMs: expiresAt }, options);
   const { userId: id, creatorId, duplicates } = issued;
   describeChange(`${userPrefix}${id}`, { role: person.role, addedTeams: person.teams, creatorId, from });
   const merge = from === undefined ? undefined : await owners.merge({ id, from, callerId: undefined }, options);
   const isPartial = merge !== undefined && (merge.nextCursor !== undefined || merge.skippedLinks > 0);
-  const adopted = found.find(({ creatorIds }) => creatorIds[0] === (from ?? creatorId)) ?? preassigned;
-  const others = found.filter((one) => one !== adopted);
+  const others = found.filter((one) => one !== chosen);
   const warnings = [
     ...(merge?.warnings ?? []),
     ...(isPartial ? [`some links have not moved yet; run shortlink user merge ${from} --into ${id}`] : []),
@@ -113,7 +111,7 @@ async function inviteAndAdopt(
   ];
   return {
     issued,
-    adopted: adopted && holdingsJson(apiKeys, adopted),
+    adopted: chosen && holdingsJson(apiKeys, chosen),
     adoptable: others[0] && holdingsJson(apiKeys, others[0]),
     warnings: unlessEmpty(warnings),
   };

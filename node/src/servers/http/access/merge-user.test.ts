@@ -194,13 +194,12 @@ test('an invited person who is merged into a key holder keeps their sign-in and 
   expect(await rolesOf(session, key)).toEqual(['member', 'member']);
 });
 
-test('a preview names the keys that keep a higher role, or lose the links that their grants name', async () => {
+test('a preview names the keys that lose the links that their grants name', async () => {
   const { admin, addPerson, id: from } = await startPeople();
-  const own = await addPerson('admin');
+  await addPerson('admin');
   const other = await admin.createApiKey({ body: { name: 'dashboard', grants: [`read creatorId=${email}`] } });
   const { userId: id } = await admin.inviteUser({ body: { email: 'married@example.com', role: 'member' } });
   const { warnings } = await admin.mergeUser({ id, body: { from, dryRun: true } });
-  expect(warnings?.join()).toContain(`(${own.id}) keeps the role admin`);
   expect(warnings?.join()).toContain(`(${other.id}) has a grant`);
 });
 

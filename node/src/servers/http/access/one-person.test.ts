@@ -9,14 +9,14 @@ import { ImportOwners } from '@shortlink/importer/import-owners.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { adminToken } from '../../testing/api-fixture.ts';
-import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
-import { deletedHolder, demotedHolder, storeRecorded } from '../../testing/recorded-people.ts';
+import { email, startPeople, statusOf } from '../../testing/people-fixture.ts';
+import { deletedHolder, storeRecorded } from '../../testing/recorded-people.ts';
 import { bodyOwners } from '../request/owner-fields.ts';
 
 const url = 'https://example.com/';
 const options = { deadlineMs: Infinity };
 
-describe('duplicates and renames', () => {
+describe('duplicates', () => {
   test('each withdrawal names the duplicate that keeps the access', async () => {
     const { api, admin, invite, singleSignOn } = await startPeople();
     const { userId: id } = await invite();
@@ -36,102 +36,6 @@ describe('duplicates and renames', () => {
     }
     expect(await withdrawAccess(transport, 'deleteUser', other)).toBeUndefined();
   });
-
-  test('disabling an account lists what the invited entry at its address set up', async () => {
-    const { admin, invite, accept, singleSignOn } = await startPeople();
-    const invitation = await invite('admin');
-    const key = await (await accept(invitation)).createApiKey({ body: { name: 'spare', role: 'admin' } });
-    const { userId: id = '' } = await (await singleSignOn({ email_verified: undefined })).getSession();
-    expect(await admin.updateUser({ id, body: { disabled: true } })).toMatchObject({
-      alsoDisabledIds: [invitation.userId],
-      integrations: { serviceKeys: [{ id: key.id }] },
-    });
-  });
-
-  test('an invited person stays with their SCIM account when it is renamed', async () => {
-    const { api, invite, accept, singleSignOn } = await startPeople();
-    const ann = await accept(await invite());
-    const { id } = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
-    await api.scimUsers.update(id, (old) => ({ ...old, userName: 'married@example.com' }), options);
-    const successor = await singleSignOn({}, 'successor');
-    expect(await rolesOf(ann)).toEqual(['member']);
-    await api.scimUsers.update(id, (old) => ({ ...old, active: false }), options);
-    expect(await rolesOf(ann, successor)).toEqual([401, 'member']);
-  });
-});
-
-test('the next account at the old address of a renamed and deactivated person can sign in, as someone else', async () => {
-  const { api, invite, accept, singleSignOn, id } = await startPeople();
-  const ann = await accept(await invite());
-  const account = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
-  for (const changes of [{ userName: 'married@example.com' }, { active: false }])
-    await api.scimUsers.update(account.id, (old) => ({ ...old, ...changes }), options);
-  const successor = await singleSignOn({}, 'successor');
-  expect(await rolesOf(ann, successor)).toEqual([401, 'member']);
-  expect((await successor.getSession()).userId).not.toBe(id);
-  await expect(singleSignOn({}, 'ann')).rejects.toThrow('deactivated');
-});
-
-test.for([
-  { way: 'as a further address', changes: [{ emails: [{ value: email }] }, { active: false }] },
-  { way: 'with the deactivation', changes: [{ userName: email, active: false }] },
-  { way: 'after the deactivation', changes: [{ active: false }, { userName: email }] },
-])('a deactivated person denies other accounts at an address that they regained $way', async ({ changes }) => {
-  const { api, invite, singleSignOn } = await startPeople();
-  await invite();
-  const account = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
-  for (const change of [{ userName: 'married@example.com' }, ...changes])
-    await api.scimUsers.update(account.id, (old) => ({ ...old, ...change }), options);
-  await expect(singleSignOn({}, 'other')).rejects.toThrow('deactivated');
-});
-
-test('a person regains their address with an account that is created again', async () => {
-  const { api, admin, invite } = await startPeople();
-  await invite();
-  const { id } = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
-  const renamed = await api.scimUsers.update(id, (old) => ({ ...old, userName: 'married@example.com' }), options);
-  await api.scimUsers.delete(renamed, options);
-  const outdated = async () => (await admin.listUsers()).users.map(({ emailOutdated }) => emailOutdated);
-  expect(await outdated()).toEqual([true]);
-  await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
-  expect(await outdated()).toEqual([undefined]);
-});
-
-test('offboarding the next account at a renamed person’s old address only names that person', async () => {
-  const { api, admin, invite, accept, addPerson, using, singleSignOn, id } = await startPeople();
-  const ann = [await accept(await invite()), using(await addPerson())];
-  const update = async (account: { id: string }, changes: object) =>
-    api.scimUsers.update(account.id, (old) => ({ ...old, ...changes }), options);
-  const own = await api.scimUsers.create({ userName: email, externalId: 'ann' }, options);
-  await update(own, { userName: 'married@example.com' });
-  const next = await api.scimUsers.create({ userName: email, externalId: 'next' }, options);
-  const { userId = '' } = await (await singleSignOn({}, 'next')).getSession();
-  const { remainingAccess } = await admin.updateUser({ id: userId, body: { disabled: true } });
-  expect(remainingAccess?.[0]).toMatchObject({ id });
-  expect(await update(next, { active: false })).toMatchObject({ active: false });
-  await update(next, { active: true });
-  await update(next, { userName: 'next@example.com' });
-  await update(next, { active: false });
-  expect(await rolesOf(...ann)).toEqual(['member', 'member']);
-  await update(own, { externalId: 'moved' });
-  await update(own, { active: false });
-  expect(await rolesOf(...ann)).toEqual([401, 401]);
-});
-
-test('a lesser key whose holder has had its role is not promoted', async () => {
-  const { admin, addPerson, using, id } = await startPeople();
-  const [main, dashboard] = [await addPerson('editor'), await addPerson('viewer')];
-  for (const role of ['viewer', 'admin'] as const) await admin.updateUser({ id, body: { role } });
-  expect(await rolesOf(using(main), using(dashboard))).toEqual(['admin', 'viewer']);
-});
-
-test('a lesser key that is marked by empty grants is not promoted', async () => {
-  const { api, admin, using, earlierId: id } = await startPeople();
-  const { rows, mainToken, lesserToken, lesserId } = demotedHolder;
-  await storeRecorded(api.shards, rows);
-  await admin.updateUser({ id, body: { role: 'admin' } });
-  expect(await rolesOf(using({ token: mainToken }), using({ token: lesserToken }))).toEqual(['admin', 'viewer']);
-  expect(await admin.getApiKey({ id: lesserId })).not.toHaveProperty('grants');
 });
 
 test('lists omit an expired report that its shard still holds', async () => {
@@ -167,15 +71,12 @@ test('the successor of someone who was deleted gets nothing of theirs', async ()
 });
 
 test('the successor of a key holder who was deleted without a tombstone gets a new ID', async () => {
-  const { api, admin, invite, earlierId } = await startPeople();
+  const { api, invite, earlierId } = await startPeople();
   await storeRecorded(api.shards, deletedHolder.rows);
   await api.links.create({ url, creatorId: email }, options);
   const { userId, adopted } = await invite();
   expect(userId).not.toBe(earlierId);
-  // Such a deletion looks like the revocation of a lost key, after which an invitation adopts the address.
-  expect(adopted).toMatchObject({ links: 1 });
-  await admin.deleteUser({ id: userId });
-  expect((await invite()).adopted).toBeUndefined();
+  expect(adopted).toBeUndefined();
 });
 
 test('the audit log keeps how a person signed in at the time', async () => {
@@ -216,52 +117,99 @@ describe('an owner', () => {
     expect(Object.keys(bodyOwners)).toEqual(expect.arrayContaining(withOwner.map(([id]) => id)));
   });
 
-  test('is a person with person:, and literal with a warning without it', async () => {
-    const { admin, invite, id } = await startPeople();
+  test('is the person at an address, in a transfer, a team and a domain, and for a person also in links', async () => {
+    const { admin, invite, singleSignOn, id } = await startPeople();
     await invite();
-    const { code } = await admin.createLink({ body: { url } });
-    const use = async (creatorId: string) => [
-      await admin.createLink({ body: { url, creatorId } }),
-      await admin.transferLink({ body: { code, creatorId } }),
-      await admin.listLinks({ creatorId }),
-      await admin.setTeam({ name: 'sales', body: { members: [creatorId] } }),
-      await admin.createApiKey({ body: { name: 'app', role: 'member', creatorId } }),
-      await admin.putBan({ kind: 'owner', value: creatorId }),
-    ];
-    for (const { warnings } of await use(email)) expect(warnings?.join()).toContain(`use person:${id}`);
-    for (const result of await use('person:Ann@Example.com')) {
-      expect(JSON.stringify(result)).toContain(`"user:${id}"`);
-      expect(result.warnings?.join() ?? '').not.toContain('creator ID');
+    const editor = await singleSignOn({ email: 'eve@example.com', groups: ['editors'] }, 'eve');
+    const { code } = await editor.createLink({ body: { url } });
+    for (const creatorId of ['Ann@Example.com', `person:${email}`])
+      for (const result of [
+        await editor.createLink({ body: { url, creatorId } }),
+        await editor.transferLink({ body: { code, creatorId } }),
+        await editor.listLinks({ creatorId }),
+        await admin.setTeam({ name: 'sales', body: { members: [creatorId] } }),
+        await admin.putDomain({ domain: 'go.example', body: { creators: [creatorId] } }),
+      ]) {
+        expect(JSON.stringify(result)).toContain(`"user:${id}"`);
+        expect(result.warnings?.join() ?? '').not.toContain('creator ID');
+      }
+  });
+
+  test.for([email, `person:${email}`])('%s fails every request if it selects nobody', async (creatorId) => {
+    const { admin, singleSignOn } = await startPeople();
+    const editor = await singleSignOn({ email: 'eve@example.com', groups: ['editors'] }, 'eve');
+    const { code } = await editor.createLink({ body: { url } });
+    for (const request of [
+      async () => editor.createLink({ body: { url, creatorId } }),
+      async () => editor.transferLink({ body: { code, creatorId, ifCreatorId: 'someone' } }),
+      async () => editor.listLinks({ creatorId }),
+      async () => admin.transferLink({ body: { code, creatorId } }),
+      async () => admin.setTeam({ name: 'sales', body: { members: [creatorId] } }),
+      async () => admin.putDomain({ domain: 'go.example', body: { creators: [creatorId] } }),
+    ])
+      await expect(request()).rejects.toThrow(/matches no person.*user invite/);
+  });
+
+  test('that selects nobody fails a filter, unless it has a link, even a deleted one', async () => {
+    const { api, admin, using } = await startPeople();
+    const member = using(await admin.createApiKey({ body: { name: 'shop', role: 'member' } }));
+    for (const creatorId of ['team:nobody', `person:${email}`, `user:${'a'.repeat(24)}`]) {
+      const reads = async () =>
+        Promise.all(
+          [admin.listLinks({ creatorId }), admin.searchLinks({ creatorId }), admin.exportLinks({ creatorId })].map(
+            statusOf,
+          ),
+        );
+      expect(await reads()).toEqual([422, 422, 422]);
+      expect(await statusOf(member.listLinks({ creatorId }))).toBe(403);
+      const { code } = await api.links.create({ url, creatorId }, options);
+      expect((await admin.listLinks({ creatorId })).links).toMatchObject([{ code }]);
+      await admin.deleteLink({ code });
+      expect(await reads()).toEqual([200, 200, 200]);
     }
   });
 
-  test('that a program already uses stays literal, even while people cannot be read', async () => {
-    const { api, admin, invite } = await startPeople();
-    const body = { url, creatorId: `person:${email}` };
-    expect((await admin.createLink({ body })).warnings?.join()).toContain('matches no person');
+  test('that a program uses for its customer stays literal, even while people cannot be read', async () => {
+    const { api, admin, invite, id } = await startPeople();
     await invite();
-    expect(await admin.createLink({ body })).toMatchObject(body);
+    expect((await admin.createLink({ body: { url, creatorId: email } })).warnings?.join()).toContain(
+      `use person:${id}`,
+    );
     vi.spyOn(api.users, 'find').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
     for (const creatorId of [email, `user:${'a'.repeat(24)}`])
       expect(await admin.createLink({ body: { url, creatorId } })).toMatchObject({ creatorId });
   });
 
-  test('gives an editor the same responses whether or not a person has the address', async () => {
-    const { admin, using, invite } = await startPeople();
+  test('that is stored as a literal address survives a replaced list and an undone transfer', async () => {
+    const { api, admin } = await startPeople();
+    await api.teams.put({ name: 'sales', groups: [], members: [email] }, { ...options, checkNew: async () => {} });
+    expect(await admin.setTeam({ name: 'sales', body: { members: [email, 'app'] } })).toMatchObject({
+      members: [email, 'app'],
+    });
+    const { code } = await admin.createLink({ body: { url, creatorId: email } });
+    await admin.transferLink({ body: { code, creatorId: 'app' } });
+    expect(await admin.transferLink({ body: { code, creatorId: email, ifCreatorId: 'app' } })).toMatchObject({
+      creatorId: email,
+    });
+  });
+
+  test('can be any active colleague for an editor, while a member learns of nobody', async () => {
+    const { admin, invite, singleSignOn, id } = await startPeople();
     await invite();
-    const editor = using(await admin.createApiKey({ body: { name: 'editor', role: 'editor' } }));
-    const responses = async (address: string): Promise<string> => {
-      const name = [address, `person:${address}`];
-      const seen: unknown[] = [await editor.resolveOwners({ name })];
-      for (const creatorId of name) {
-        const { code, warnings } = await editor.createLink({ body: { url, creatorId } });
-        const moved = await editor.transferLink({ body: { code, creatorId } });
-        expect(moved.warnings).toHaveLength(1);
-        seen.push(warnings, moved.warnings, moved.creatorId);
-      }
-      return JSON.stringify(seen).replaceAll(address, '');
-    };
-    expect(await responses(email)).toBe(await responses('nobody@example.com'));
+    const editor = await singleSignOn({ email: 'eve@example.com', groups: ['editors'] }, 'eve');
+    const member = await singleSignOn({ email: 'max@example.com' }, 'max');
+    const addresses = async () => (await editor.listColleagues()).users.map((user) => user.email).toSorted();
+    expect(await addresses()).toEqual([email, 'eve@example.com', 'max@example.com']);
+    expect((await editor.resolveOwners({ name: [email] })).owners).toMatchObject([{ creatorId: `user:${id}` }]);
+    expect(await statusOf(member.listColleagues())).toBe(403);
+    const { code } = await member.createLink({ body: { url } });
+    for (const creatorId of [email, 'nobody@example.com']) {
+      await expect(member.transferLink({ body: { code, creatorId } })).rejects.toThrow('no person that you can see');
+      expect(await statusOf(member.createLink({ body: { url, creatorId } }))).toBe(403);
+    }
+    await admin.updateUser({ id, body: { disabled: true } });
+    expect(await addresses()).not.toContain(email);
+    expect(await statusOf(editor.transferLink({ body: { code, creatorId: email } }))).toBe(422);
   });
 
   test('receives a transfer to user:ID from a signed token, which cannot name an address', async () => {
@@ -293,15 +241,13 @@ describe('an owner', () => {
   test('in a grant is resolved for a new key, and literal with a warning for a signed token', async () => {
     const { admin, using, invite, id } = await startPeople();
     const grants = [`read owner=person:${email}`];
-    const early = await admin.createApiKey({ body: { name: 'early', grants } });
-    expect(early.warnings?.join()).toContain('matches no person');
     await invite();
     const { code } = await admin.createLink({ body: { url, creatorId: `user:${id}` } });
     const key = await admin.createApiKey({ body: { name: 'page', grants } });
     const token = await admin.issueToken({ body: { grants } });
     expect(token.warnings?.join()).toContain('literal creator ID');
-    const reads = [key, early, token].map(async (one) => statusOf(using(one).getLink({ code })));
-    expect(await Promise.all(reads)).toEqual([200, 404, 404]);
+    const reads = [key, token].map(async (one) => statusOf(using(one).getLink({ code })));
+    expect(await Promise.all(reads)).toEqual([200, 404]);
     expect(await statusOf(using(key).resolveOwners({ name: [email], banScope: true }))).toBe(403);
   });
 

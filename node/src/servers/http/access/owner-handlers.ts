@@ -13,7 +13,8 @@ import { banScopeOf } from '../../../services/people/ban-scope.ts';
 import { wholeDirectory } from '../../../services/people/directory.ts';
 import { keyEntry, matchOwners, personEntry, teamEntry } from '../../../services/people/owner-directory.ts';
 import type { Entry } from '../../../services/people/owner-directory.ts';
-import { authenticationDisabled, missingPermission, viewerOf } from '../../auth/authorization.ts';
+import { colleaguesOf } from '../../../services/people/people.ts';
+import { authenticationDisabled, mayListColleagues, missingPermission, viewerOf } from '../../auth/authorization.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { roleOf } from '../../auth/roles.ts';
 import { isInTeam, memberOf } from '../../auth/team-principals.ts';
@@ -71,7 +72,9 @@ async function ownersVisibleTo(
   ]);
   const seesAllTeams = caller.may(read('links', 'all'));
   const teams = allTeams.filter((team) => seesAllTeams || isInTeam(caller, team)).map(teamEntry);
-  const people = directory?.people.map((user) => personEntry(user, directory.belongingsOf(user).creatorIds)) ?? [];
+  const people =
+    directory?.people.map((user) => personEntry(user, directory.belongingsOf(user).creatorIds)) ??
+    (mayListColleagues(caller) ? await colleaguesOf(services, options) : []).map((user) => personEntry(user));
   const keys = directory?.keys.map((key) => keyEntry(key, services.apiKeys.statusOf(key) === 'active')) ?? [];
   const listed = [...people, ...teams, ...keys];
   const own = entryOfCaller(services, caller);

@@ -15,64 +15,42 @@ async function explore({ start, length }: { readonly start: string; readonly len
 
 test.for([
   { start: '', length: 2 },
-  { start: 'eve@a signInVerified', length: 2 },
-  { start: 'eve@a createKey; eve@a provisionEmails', length: 2 },
+  { start: 'eve@a signInVerified; eve@a keyForPerson', length: 2 },
+  { start: 'eve@a invite; eve@a keyForId; eve@a provisionEmails', length: 2 },
   { start: 'eve@a invite; eve@a provisionUserName; eve@a rename', length: 2 },
-  { start: 'eve@a invite; eve@a provisionUserName; fin@b provisionMistaken', length: 2 },
-  { start: 'eve@a invite; fin@b provisionMistaken', length: 2 },
-  { start: 'eve@a invite; eve@a provisionMistaken', length: 2 },
-  { start: 'eve@a invite; eve@a createKey; fin@b provisionMistaken; fin@b correctAccount', length: 2 },
-  { start: 'eve@a createKey; eve@a provisionEmails; eve@a rename', length: 2 },
-  { start: 'eve@a provisionBoth; eve@a leave; fin@a provisionUserName', length: 2 },
+  { start: 'eve@a invite; fin@b provisionMistaken; fin@b correctAccount', length: 2 },
+  { start: 'eve@a invite; fin@b provisionMistaken; fin@b deactivate; fin@b reactivate', length: 2 },
+  { start: 'eve@a invite; eve@a provisionMistaken; defaults', length: 2 },
+  { start: 'eve@a provisionBoth; eve@a leave; fin@a invite', length: 2 },
 ])('the invariants hold for any $length events after [$start]', { timeout }, explore);
 
 test.for([
   { start: '', length: Number(process.env['PEOPLE_EVENTS'] ?? 4) },
+  { start: 'defaults', length: 4 },
+  { start: 'eve@a invite; eve@a keyForId; defaults', length: 3 },
   { start: 'eve@a invite; eve@a provisionUserName', length: 3 },
   { start: 'eve@a invite; fin@b provisionMistaken', length: 3 },
   { start: 'eve@a signInUnverified; eve@a provisionEmails; eve@a rename', length: 3 },
   { start: 'eve@a invite; eve@a provisionBoth; eve@a leave', length: 3 },
-  { start: 'eve@a provisionBoth; eve@a leave', length: 3 },
 ])('the invariants hold for any $length further events after [$start]', { timeout, tags: ['slow'] }, explore);
 
-test('a key that followed a corrected account is still named for the person at its address', async () => {
-  const { violations } = await new Explorer().run(
-    'eve@a createKey; fin@b provisionMistaken; fin@b correctAccount; fin@b signInVerified; eve@a invite; eve@a disableUser',
-  );
-  expect(violations).toEqual([]);
-});
-
 test.for(
-  [
-    'eve@a invite; fin@b provisionMistaken; fin@b correctAccount; eve@a provisionUserName',
-    'eve@a invite; fin@b provisionMistaken; eve@a provisionBoth; fin@b correctAccount',
-    'eve@a invite; fin@b provisionMistaken; fin@b correctAccount; eve@a provisionEmails; eve@a signInVerified',
-    'eve@a createKey; fin@b provisionMistaken; fin@b correctAccount; fin@b signInVerified; eve@a provisionUserName',
-  ].flatMap((start) => ['deactivate', 'leave', 'deleteAccount'].map((event) => `${start}; eve@a ${event}`)),
-)('a deactivation names what followed another account: %s', async (text) => {
+  Object.entries({
+    'a successor gets nothing from a revoked key': 'eve@a keyForAddress; eve@a revokeKey; fin@a invite',
+    'an invitation does not outlast an account with another address':
+      'eve@a invite; eve@a provisionMistaken; defaults; eve@a claimOtherAddress; eve@a deactivate',
+    'a corrected account does not protect a leaver':
+      'eve@a invite; fin@b provisionMistaken; fin@b correctAccount; eve@a provisionUserName; eve@a deactivate',
+    'a key follows a demotion': 'eve@a signInVerified; eve@a keyForPerson; eve@a signInAsMember',
+    'a key for an ID ends with its person': 'eve@a invite; eve@a keyForId; eve@a disableUser; eve@a enableUser',
+    'a reactivated guest no longer depends on the account':
+      'eve@a invite; fin@b provisionMistaken; fin@b deactivate; fin@b reactivate; eve@a keyForId; fin@b correctAccount; fin@b deactivate',
+  }),
+)('%s', async ([, text]) => {
   expect((await new Explorer().run(text)).violations).toEqual([]);
 });
 
-test.for(
-  [
-    'eve@a createKey; eve@a provisionUserName; eve@a rename; eve@b invite',
-    'eve@a createKey; eve@a provisionEmails; eve@a rename; fin@a invite; eve@b invite',
-    'eve@a createKey; eve@a invite; eve@a provisionUserName; eve@a rename; fin@a invite',
-    'eve@a createKey; eve@a signInUnverified; eve@a provisionUserName; eve@a rename; fin@a invite',
-  ].flatMap((start) => ['disableUser', 'deleteUser'].map((event) => `${start}; eve@b ${event}`)),
-)('offboarding names a key that matched nobody before a rename: %s', async (text) => {
-  expect((await new Explorer().run(text)).violations).toEqual([]);
-});
-
-test.for(['disableUser', 'deactivate'])(
-  'a key that was created after %s is suspended when its person signs in without a role',
-  async (event) => {
-    const text = `eve@a provisionBoth; eve@a signInVerified; eve@a ${event}; eve@a createKey; eve@a loseRole`;
-    expect((await new Explorer().run(text)).violations).toEqual([]);
-  },
-);
-
-const sharedAddress = 'eve@a createKey; eve@a invite; eve@a createKey; eve@a provisionBoth; fin@b provisionMistaken';
+const sharedAddress = 'eve@a invite; eve@a keyForId; eve@a provisionBoth; fin@b provisionMistaken';
 
 test.for(['deactivate', 'leave', 'deleteAccount', 'disableUser', 'deleteUser'])(
   'the invariants hold if %s is interrupted at any write, and repeated',

@@ -13,13 +13,17 @@ import { notMember } from '../../auth/authorization.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { describeKey } from '../../shared/describe-change.ts';
 import type { Context, Handlers } from '../request/handler.ts';
-import { apiKeyJson } from './api-key-handlers.ts';
+import { checkedKeyJson } from './api-key-handlers.ts';
 import type { PeopleServices } from './people-services.ts';
 
-export function personalKeyHandlers({ apiKeys, teams, users }: PeopleServices): Handlers<typeof personalKeyOperations> {
-  const toJson = (key: ApiKey): Json<typeof personalKey> => {
-    const { id, name, creatorId, status, createdAt, expiresAt, lastUsedAt } = apiKeyJson(apiKeys, key);
-    return { id, name, creatorId, status, createdAt, expiresAt, lastUsedAt };
+export function personalKeyHandlers(services: PeopleServices): Handlers<typeof personalKeyOperations> {
+  const { apiKeys, teams, users } = services;
+  const toJson = async (key: ApiKey): Promise<Json<typeof personalKey>> => {
+    const { id, name, creatorId, status, suspension, createdAt, expiresAt, lastUsedAt } = await checkedKeyJson(
+      services,
+      key,
+    );
+    return { id, name, creatorId, status, suspension, createdAt, expiresAt, lastUsedAt };
   };
   const visibleKeys = async ({ options, principal }: Context): Promise<readonly ApiKey[]> => {
     const userId = requireUser(principal);
@@ -49,11 +53,11 @@ export function personalKeyHandlers({ apiKeys, teams, users }: PeopleServices): 
       const request = { name, userId, creatorId, expiresAtMs: expiresAt ?? undefined };
       const { key, token } = await apiKeys.createPersonal(request, options);
       describeKey(describeChange, key);
-      return { ...toJson(key), token };
+      return { ...(await toJson(key)), token };
     },
     listPersonalKeys: async (_input, context) => {
       const keys = await visibleKeys(context);
-      return { personalKeys: keys.toSorted((a, b) => b.createdAtMs - a.createdAtMs).map(toJson) };
+      return { personalKeys: await Promise.all(keys.toSorted((a, b) => b.createdAtMs - a.createdAtMs).map(toJson)) };
     },
     revokePersonalKey: async ({ id }, context) => {
       const key = (await visibleKeys(context)).find((one) => one.id === id);

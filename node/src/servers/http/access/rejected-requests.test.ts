@@ -64,7 +64,7 @@ test('a sign-in shows a warning before it redirects, but never an unexpected err
 test('responses omit what the caller did not request or may not see', async () => {
   const { admin, addPerson, using } = await startPeople();
   const member = using(await addPerson());
-  expect((await admin.listUsers({})).users).toEqual([]);
+  expect((await admin.listUsers({})).users[0]).not.toHaveProperty('addressKeys');
   expect(await member.resolveOwners({ name: ['ann'], skipUnknown: true })).not.toHaveProperty('banScope');
   expect(await member.getSession()).not.toHaveProperty('method');
   await expect(using({ token: 'wrong' }).getSession()).rejects.not.toThrow('personal key');

@@ -35,8 +35,11 @@ export function sessionHandlers(services: PeopleServices): Handlers<typeof sessi
       await authenticator.load(credentials);
       const parent = authenticator.principalOf(credentials);
       if (parent === undefined || parent.signedId !== undefined) failedSignIns.add('token');
-      if (parent === undefined)
-        throw new ServiceError('unauthenticated', 'the token is invalid, expired or revoked', { field: 'token' });
+      if (parent === undefined) {
+        const { reason, message: suspension } = authenticator.rejectionOf(credentials);
+        const text = reason === 'suspended' ? suspension : 'the token is invalid, expired or revoked';
+        throw new ServiceError('unauthenticated', text, { field: 'token', reason });
+      }
       if (parent.signedId !== undefined)
         throw new ServiceError('forbidden', 'a signed token cannot sign in; use an API key', { field: 'token' });
       const created = await sessions.create(

@@ -8,17 +8,15 @@ import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { bannedValues } from '../../../services/links/write/brand-rules.ts';
-import { keysBeyond } from '../../../services/people/address-keys.ts';
 import { belongingsOf, isEnabled, wholeDirectory } from '../../../services/people/directory.ts';
 import { integrationsOf, webhooksBy } from '../../../services/people/integrations.ts';
-import { describePerson, findPerson, requirePerson } from '../../../services/people/people.ts';
-import { keptBy, remainingAccess, remainingKeys, withdrawals } from '../../../services/people/remaining-access.ts';
+import { colleaguesOf, describePerson, requirePerson } from '../../../services/people/people.ts';
+import { remainingAccess, remainingKeys, withdrawals } from '../../../services/people/remaining-access.ts';
 import { deleteUser, disableUser, enableUser, revokeReports } from '../../../services/people/user-lifecycle.ts';
-import { addressesOf, addressIn, idsOf } from '../../../services/people/user-record.ts';
-import { userNotFound } from '../../../services/people/users.ts';
+import { idsOf } from '../../../services/people/user-record.ts';
 import type { User } from '../../../services/people/users.ts';
 import { ifAvailable } from '../../../services/shared/if-available.ts';
-import { authenticationDisabled } from '../../auth/authorization.ts';
+import { authenticationDisabled, mayListColleagues } from '../../auth/authorization.ts';
 import { apiKeyIdOf } from '../../auth/principal-resolver.ts';
 import { reportJson } from '../analytics/shared-report-handlers.ts';
 import { webhookJson } from '../events/webhook-handlers.ts';
@@ -56,10 +54,24 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
       });
       return { users: (await Promise.all(found)).flat() };
     },
+    listColleagues: async (_input, { options, principal }) => {
+      if (principal === undefined || !mayListColleagues(principal))
+        throw new ServiceError('forbidden', 'only those who may transfer any link can list colleagues');
+      const people = await colleaguesOf(stores, options);
+      return {
+        users: people.map(({ id, name, creatorId, email, isEmailUnverified }) => ({
+          id,
+          name,
+          creatorId,
+          email,
+          emailUnverified: isEmailUnverified,
+        })),
+      };
+    },
     getUser: async ({ id }, { options }) => {
-      const user = (await findPerson(stores, id, options)) ?? userNotFound(id);
-      const { people } = (await belongingsOf(stores, user, options)).duplicates;
-      return { ...(await userJson(stores, user, options)), duplicateIds: unlessEmpty(people.map((one) => one.id)) };
+      const user = await requirePerson(stores, id, options);
+      const { duplicates } = await belongingsOf(stores, user, options);
+      return { ...(await userJson(stores, user, options)), duplicateIds: unlessEmpty(duplicates.map((one) => one.id)) };
     },
     getUserIntegrations: async ({ id }, { options }) => integrationsJson(stores, id, options),
     updateUser: async (input, context) => updateUser(stores, input, context),
@@ -69,9 +81,8 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
       const user = await requirePerson(stores, id, options);
       describeChange(`${userPrefix}${id}`, { name: user.name });
       // Cleaning up a duplicate must not delete the person who has absorbed it.
-      if (id !== user.id && id !== users.legacyIdAt(user.email))
-        throw new ServiceError('notFound', `user ${id} has been merged into ${describePerson(user)}`);
-      await requireOtherUser(stores, user, context);
+      if (id !== user.id) throw new ServiceError('notFound', `user ${id} has been merged into ${describePerson(user)}`);
+      requireOtherUser(stores, user, context);
       const disabled = await disableUser(stores, user, options);
       const remaining = await remainingAccess(stores, disabled.user, [withdrawals.everything()], options);
       const banWarnings = await endingBan(stores, user, options);
@@ -79,10 +90,8 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
       const { webhooks = [] } = (await ifAvailable(integrationsOf(stores, user.id, optional))) ?? {};
       const webhookWarnings = webhooks.map((webhook) => `their webhook ${webhook.id} still receives events`);
       // The record goes last, so that a failed request can be repeated.
-      const keys = await deleteUser(stores, disabled.user, options);
-      const forgotten = keptBy(stores, { people: [], keys }, withdrawals.everything());
-      const accessWarnings = new Set([...remaining, ...forgotten].map(({ message }) => message));
-      setWarningHeader(context, [...banWarnings, ...accessWarnings, ...webhookWarnings]);
+      await deleteUser(stores, disabled.user, options);
+      setWarningHeader(context, [...banWarnings, ...remaining.map(({ message }) => message), ...webhookWarnings]);
     },
   };
 }
@@ -94,26 +103,19 @@ async function listWithKeys(
 ): Promise<{ readonly users: readonly UserJson[]; readonly nextCursor: string | undefined }> {
   const { apiKeys } = stores;
   const directory = await wholeDirectory(stores, options);
-  const keyIdsOf = await stores.scimUsers.formerKeyIds(directory.keys, options);
   const people = directory.people.filter(({ id }) => cursor === undefined || id > cursor);
   const optional = shortened(stores.clock, options, { share: listTimeShare });
   const webhooks = people.every(isEnabled) ? [] : ((await ifAvailable(stores.webhooks.list(optional))) ?? []);
   const listed = people.slice(0, limit).map(async (user) => {
-    const belongings = directory.belongingsOf(user, keyIdsOf(user));
-    // The keys of an offboarded person's address may never have been revoked.
-    const { keys } = isEnabled(user) ? belongings : belongings.offboarded;
-    // Single sign-on does not change the role of a key.
-    const hasProviderRole = user.invited === undefined && isEnabled(user);
+    const belongings = directory.belongingsOf(user);
     return {
       ...(await userJson(stores, user, options)),
-      keysOnly: user.isKeysOnly,
-      keyIdsAboveRole: keysBeyond(stores, stores.users.roleOf(user), hasProviderRole ? keys : []).map(({ id }) => id),
-      addressKeys: keys.map((key) => apiKeyJson(apiKeys, key)),
+      addressKeys: belongings.keys.map((key) => apiKeyJson(apiKeys, key)),
       remainingKeys: unlessEmpty(remainingKeys(stores, user, belongings).map((key) => apiKeyJson(apiKeys, key))),
       remainingWebhookIds: unlessEmpty(
         webhooksBy(belongings.authors, isEnabled(user) ? [] : webhooks).map(({ id }) => id),
       ),
-      duplicateIds: unlessEmpty(belongings.duplicates.people.map(({ id }) => id)),
+      duplicateIds: unlessEmpty(belongings.duplicates.map(({ id }) => id)),
     };
   });
   return { users: await Promise.all(listed), nextCursor: people[limit - 1]?.id };
@@ -137,7 +139,7 @@ async function updateUser(
   { id, body }: InputOf<typeof userOperations.updateUser>,
   context: Context,
 ): Promise<UserJson> {
-  const { teams, apiKeys } = stores;
+  const { teams } = stores;
   const { options, describeChange } = context;
   const { disabled, name, role, addTeams = [], removeTeams = [] } = body;
   const target = `${userPrefix}${id}`;
@@ -148,30 +150,19 @@ async function updateUser(
     });
   if (role !== undefined && !stores.authenticator.isConfigured) throw authenticationDisabled('roles');
   let user = await requirePerson(stores, id, options);
-  if (disabled === true || (role !== undefined && role !== 'admin')) await requireOtherUser(stores, user, context);
+  if (disabled === true || (role !== undefined && role !== 'admin')) requireOtherUser(stores, user, context);
   await teams.requireAll([...addTeams, ...removeTeams], options);
-  let changedKeys: UserJson['changedKeys'];
-  if ((name ?? role) !== undefined) {
-    const keys = await stores.invitations.assign(user, { name, role }, options);
-    changedKeys = unlessEmpty(keys.map((key) => apiKeyJson(apiKeys, key)));
-    describeChange(target, { changedKeys: changedKeys?.map((key) => key.id) });
-    user = await requirePerson(stores, id, options);
-  }
+  if ((name ?? role) !== undefined) user = await stores.invitations.assign(user, { name, role }, options);
   for (const team of addTeams) await teams.addMember(team, creatorIdOf(user), options);
   const withdrawn = role === undefined ? [] : [withdrawals.beyondRole(role)];
   for (const team of removeTeams) {
     const { creatorIds } = await belongingsOf(stores, user, options);
     withdrawn.push(withdrawals.team(await teams.removeMembers(team, creatorIds, options)));
   }
-  if (disabled === true) return { ...(await disable(stores, user, context)), changedKeys };
-  // Once the person is enabled, nothing else shows that a key has outlasted their offboarding.
-  const keys = disabled === false && user.disabled ? (await belongingsOf(stores, user, options)).offboarded.keys : [];
+  if (disabled === true) return disable(stores, user, context);
   if (disabled === false) user = await enableUser(stores, user, options);
-  const remaining = [
-    ...keptBy(stores, { people: [], keys }, withdrawals.everything()),
-    ...(await remainingAccess(stores, user, withdrawn, options)),
-  ];
-  return { ...(await userJson(stores, user, options)), changedKeys, remainingAccess: unlessEmpty(remaining) };
+  const remaining = await remainingAccess(stores, user, withdrawn, options);
+  return { ...(await userJson(stores, user, options)), remainingAccess: unlessEmpty(remaining) };
 }
 
 async function disable(
@@ -180,20 +171,19 @@ async function disable(
   { options, describeChange }: Pick<Context, 'options' | 'describeChange'>,
 ): Promise<UserJson> {
   const name = `${userPrefix}${person.id}`;
-  const { user, revokedKeys: keys, others } = await disableUser(stores, person, options);
+  const { user, revokedKeys: keys } = await disableUser(stores, person, options);
   const revokedKeys = keys.map((key) => apiKeyJson(stores.apiKeys, key));
   if (keys.length > 0) describeChange(name, { revokedKeys: keys.map(({ id }) => id) });
   const remaining = await remainingAccess(stores, user, [withdrawals.everything()], options);
   // The user is disabled now, which also suspends their reports, so a failure here must not fail the request.
   const optional = shortened(stores.clock, options, { share: listTimeShare });
-  const revoking = Promise.all([user, ...others].map(async (one) => revokeReports(stores, one, optional)));
+  const revoking = revokeReports(stores, user, optional);
   const listing = revoking.then(async () => integrationsJson(stores, user.id, optional));
   const integrations = await ifAvailable(listing);
   return {
     ...(await userJson(stores, user, options)),
     revokedKeys,
     integrations,
-    alsoDisabledIds: unlessEmpty(others.map(({ id }) => id)),
     remainingAccess: unlessEmpty(remaining),
   };
 }
@@ -203,7 +193,7 @@ async function integrationsJson(
   userId: string,
   { deadlineMs }: CallOptions,
 ): Promise<Json<typeof userIntegrations>> {
-  const { webhooks, serviceKeys, addressKeys, reports, invitedUsers } = await integrationsOf(stores, userId, {
+  const { webhooks, serviceKeys, heldKeys, reports, invitedUsers } = await integrationsOf(stores, userId, {
     deadlineMs,
   });
   const people = invitedUsers.flatMap(({ id, name, email, invited, createdAtMs, lastSignInAtMs }) =>
@@ -221,25 +211,18 @@ async function integrationsJson(
   return {
     webhooks: webhooks.map(webhookJson),
     serviceKeys: serviceKeys.map((key) => apiKeyJson(stores.apiKeys, key)),
-    addressKeys: unlessEmpty(addressKeys.map((key) => apiKeyJson(stores.apiKeys, key))),
+    addressKeys: unlessEmpty(heldKeys.map((key) => apiKeyJson(stores.apiKeys, key))),
     sharedReports: reports.map(reportJson),
     invitedUsers: unlessEmpty(people),
   };
 }
 
 /** A cluster may have no static token with which its last administrator could undo the change. */
-async function requireOtherUser(stores: PeopleServices, user: User, { principal, options }: Context): Promise<void> {
+function requireOtherUser(stores: PeopleServices, user: User, { principal }: Context): void {
   const keyId = apiKeyIdOf(principal?.id);
   const key = keyId === undefined ? undefined : stores.apiKeys.peek(keyId);
   const callerId = principal?.user?.id ?? (key && stores.apiKeys.holderIdOf(key));
-  if (callerId === undefined) return;
-  // Only a caller at the same address can be offboarded with the user. Others skip the lookup, which could be unavailable.
-  const caller = stores.users.peek(callerId) ?? (await stores.users.find(callerId, options));
-  const isAlike = [addressIn(key?.creatorId), ...(caller ? addressesOf(caller) : [])].some(
-    (one) => one !== undefined && one === addressIn(user.email),
-  );
-  const others = isAlike ? (await belongingsOf(stores, user, options)).offboarded.people : [];
-  if ([user, ...others].flatMap(idsOf).includes(callerId))
+  if (callerId !== undefined && idsOf(user).includes(callerId))
     throw new ServiceError(
       'preconditionFailed',
       'you cannot demote, disable or delete yourself; ask another administrator',

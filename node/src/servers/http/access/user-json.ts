@@ -6,7 +6,7 @@ import type { user as userSchema } from '@shortlink/api/resources/people.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { ApiKeys } from '../../../services/people/api-keys.ts';
-import { hasLostAddress } from '../../../services/people/directory.ts';
+import { isEnabled } from '../../../services/people/directory.ts';
 import { countedLinksMax } from '../../../services/people/holdings.ts';
 import type { Holdings } from '../../../services/people/holdings.ts';
 import type { User } from '../../../services/people/users.ts';
@@ -37,7 +37,6 @@ export async function userJson(
     name: user.name,
     email: user.email,
     emailUnverified: user.isEmailUnverified,
-    emailOutdated: hasLostAddress(user) || undefined,
     groups: user.groups,
     role: users.roleOf(user),
     disabled: user.disabled || user.isDeactivated,
@@ -45,6 +44,8 @@ export async function userJson(
     createdAt: formatTimestamp(user.createdAtMs),
     lastSignInAt: formatTimestamp(user.lastSignInAtMs || user.createdAtMs),
     invited: user.invited && true,
+    suspended: (user.invited && isEnabled(user) && users.roleOf(user) === undefined) || undefined,
+    standIn: user.isStandIn || undefined,
     pending: user.lastSignInAtMs === 0 || undefined,
     invitationExpiresAt: unused?.isValid === true ? formatTimestamp(unused.expiresAtMs) : undefined,
     invitationInvalid: unused?.isValid === false || undefined,

@@ -74,9 +74,9 @@ export class Exchange {
    * @throws ServiceError unauthenticated, rateLimited or unavailable
    */
   async authenticate(key: string | undefined): Promise<void> {
-    const { authenticator, singleSignOn } = this.services;
+    const { authenticator } = this.services;
     const credentials = { ...credentialsOf(this.message, key && `Bearer ${key.trim()}`), hasClientCertificate: false };
-    this.#authentication = new RequestAuthentication(authenticator, credentials, singleSignOn?.keyGraceDays);
+    this.#authentication = new RequestAuthentication(authenticator, credentials);
     this.#served.authentication = this.#authentication;
     await this.#authentication.load();
     this.#authentication.authenticate();

@@ -3,8 +3,8 @@
 import type { eventOperations } from '@shortlink/api/resources/events.ts';
 import type { EventService } from '../../../services/events/events.ts';
 import { codeFilter } from '../../../services/links/fields/link-filters.ts';
-import { eventsOfPerson } from '../../../services/people/address-keys.ts';
-import type { KeyStores } from '../../../services/people/address-keys.ts';
+import { eventsOfPerson } from '../../../services/people/held-keys.ts';
+import type { KeyStores } from '../../../services/people/held-keys.ts';
 import { eventJson } from '../../shared/event-json.ts';
 import type { Handlers } from '../request/handler.ts';
 

@@ -2,22 +2,26 @@
 // Implements the operations on bans.
 import type { banOperations } from '@shortlink/api/resources/bans.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { isPersonName } from '@shortlink/common/owner-names.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import { checkBan } from '../../../services/bans/bans.ts';
 import type { BanService } from '../../../services/bans/bans.ts';
 import { bannedValues } from '../../../services/links/write/brand-rules.ts';
-import { belongingsOf, matchesAt } from '../../../services/people/directory.ts';
-import type { Owners, ResolveOptions } from '../../../services/people/owners.ts';
-import { personPrefix } from '../../../services/people/person-names.ts';
-import { keptBy, remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
-import type { AccessServices, RemainingAccess } from '../../../services/people/remaining-access.ts';
+import { belongingsOf } from '../../../services/people/directory.ts';
+import type { PeopleStores } from '../../../services/people/directory.ts';
+import type { Owners, OwnerUse } from '../../../services/people/owners.ts';
+import { listedAt } from '../../../services/people/people.ts';
+import { remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
+import type { RemainingAccess } from '../../../services/people/remaining-access.ts';
 import { distinct, union } from '../../../services/people/user-record.ts';
 import { unlessEmpty } from '../access/user-json.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 
 type Ban = Parameters<typeof checkBan>[0];
 
-interface Services extends AccessServices {
+interface Services extends PeopleStores {
+  readonly clock: Clock;
   readonly bans: BanService;
   readonly owners: Owners;
 }
@@ -30,7 +34,7 @@ export function banHandlers(stores: Services): Handlers<typeof banOperations> {
   return {
     listBans: async (_input, { options }) => ({ bans: await bans.list(options) }),
     putBan: async (given, { options, describeChange }) => {
-      const { ban, others, warning } = await resolveBan(stores, given, { ...options, mustBeUnique: true });
+      const { ban, others, warning } = await resolveBan(stores, given, 'exact', options);
       describeChange(targetOf(ban), { banned: true, alsoBanned: unlessEmpty(others) });
       const added = await bans.add(ban, options);
       if (ban.kind === 'host') return added;
@@ -48,7 +52,7 @@ export function banHandlers(stores: Services): Handlers<typeof banOperations> {
       // A ban can predate the person's key or a merge, and then has a former ID.
       const { ban, others } = listed.includes(given.value)
         ? { ban: given, others: [] }
-        : await resolveBan(stores, given, options);
+        : await resolveBan(stores, given, 'preview', options);
       const values = [ban.value, ...others].filter((value) => listed.includes(value));
       describeChange(targetOf(ban), {
         banned: false,
@@ -58,7 +62,7 @@ export function banHandlers(stores: Services): Handlers<typeof banOperations> {
     },
     blockMatchingLinks: async ({ body: { blocked = true, dryRun = false, ...given } }, { options, describeChange }) => {
       // Blocked links keep a former ID after a merge.
-      const { ban } = await resolveBan(stores, given, { ...options, isFilter: !blocked });
+      const { ban } = await resolveBan(stores, given, blocked ? 'exact' : 'import', options);
       const scan = { ...given, ...ban };
       describeChange(targetOf(scan), {
         blocked,
@@ -78,12 +82,13 @@ export function banHandlers(stores: Services): Handlers<typeof banOperations> {
 async function resolveBan(
   stores: Services,
   { kind, value }: Ban,
-  options: RequestOptions & Omit<ResolveOptions, 'viewer'>,
+  use: OwnerUse,
+  options: RequestOptions,
 ): Promise<{ readonly ban: Ban; readonly others: readonly string[]; readonly warning?: string | undefined }> {
   if (kind === 'host') return { ban: { kind, value }, others: [] };
   const text = value.trim();
-  const { creatorId, person, warning } = await stores.owners.resolve(text, { ...options, viewer });
-  const ids = person && text.startsWith(personPrefix) ? (await belongingsOf(stores, person, options)).creatorIds : [];
+  const { creatorId, person, warning } = await stores.owners.resolve(text, use, { ...options, viewer });
+  const ids = person && isPersonName(text) ? (await belongingsOf(stores, person, options)).creatorIds : [];
   return { ban: { kind, value: creatorId }, others: ids.slice(1), warning };
 }
 
@@ -97,11 +102,10 @@ async function unbanned(
   try {
     const withdrawal = withdrawals.writes(bannedValues(await stores.bans.list(options), 'owner'));
     const person = await stores.owners.personWith(creatorId, options);
-    const matches = await matchesAt(stores, person ? [] : [creatorId.replace(personPrefix, '')], options);
-    const lists = (person ? [person] : matches.people).map(async (one) =>
+    const lists = (person ? [person] : await listedAt(stores, [creatorId], options)).map(async (one) =>
       remainingAccess(stores, one, [withdrawal], options),
     );
-    const remaining = distinct([...(await Promise.all(lists)).flat(), ...keptBy(stores, matches, withdrawal)]);
+    const remaining = distinct((await Promise.all(lists)).flat());
     const isMissed = remaining.some(({ kind }) => kind === 'user');
     return {
       remaining,

@@ -7,7 +7,6 @@ import type { EventDetails } from '@shortlink/common/events.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { FilterOptions } from '../../../services/links/fields/link-filters.ts';
-import type { User } from '../../../services/people/users.ts';
 import type { MutationOptions, QueryOptions } from '../../../services/shared/dependencies.ts';
 import type { Principal } from '../../auth/principals.ts';
 
@@ -37,8 +36,6 @@ export interface Context {
   readonly newDeadline: () => CallOptions;
   /** Undefined for public operations. */
   readonly principal: Principal | undefined;
-  /** The people whom the request named, and whose owner IDs its input now has. */
-  readonly namedPeople?: readonly User[];
   readonly message: RequestMessage;
   /** The body before parsing. */
   readonly bodyText: string;

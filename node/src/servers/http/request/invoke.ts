@@ -27,8 +27,7 @@ import { ReadAge } from '../../shared/read-age.ts';
 import type { JsonBody } from './body.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 import type { Context, DescribeChange, RequestMessage } from './handler.ts';
-import { noOwners, ownerFieldsOf, resolveOwnerFields, withWarnings } from './owner-fields.ts';
-import type { ResolvedFields } from './owner-fields.ts';
+import { ownerFieldsOf, resolveOwnerFields, withWarnings } from './owner-fields.ts';
 import type { RequestAuthentication } from './request-authentication.ts';
 import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
 import { checkQueryEncoding } from './router.ts';
@@ -84,7 +83,7 @@ export async function invoke(
   const { principal, limited } = body === undefined ? admitted : admit(request);
   const input = inputOf(request, body);
   const resolving = principal && resolveOwners(request, input, principal);
-  const { warnings, namedPeople } = resolving === undefined ? noOwners : await resolving;
+  const warnings = resolving === undefined ? [] : await resolving;
   if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input as InputOf<Operation>) ?? []);
 
   const requested = headerOptionsOf(operation, message.headers);
@@ -104,7 +103,6 @@ export async function invoke(
       options,
       newDeadline,
       principal,
-      namedPeople,
       message,
       bodyText: body?.text ?? '',
       reserveValues: request.reserveValues,
@@ -124,25 +122,27 @@ export async function invoke(
   }
 }
 
-/** Resolves the owners in `input`. Returns undefined if nothing needs a lookup. */
+/** Resolves the owners in `input`, and returns warnings. Returns undefined if nothing needs a lookup. */
 function resolveOwners(
   { id, operation, owners, served }: ApiRequest,
   input: Record<string, unknown>,
   principal: Principal,
-): Promise<ResolvedFields> | undefined {
+): Promise<readonly string[]> | undefined {
   const named = ownerFieldsOf(id, input);
   // Any visitor of a web page can read the page's signed token, so it resolves only the user:ID that receives a link.
   const fields =
     principal.signedId === undefined
       ? named
-      : named.filter(({ use, text }) => use === 'grant' && userIdOf(text) !== undefined);
+      : named.filter(({ use, text }) => use === 'recipient' && userIdOf(text) !== undefined);
   if (fields.length === 0) return undefined;
-  const options = { deadlineMs: served.deadlineMs, actor: callerOf(principal), viewer: viewerOf(principal) };
-  return resolveOwnerFields(owners, fields, options).then((resolved) => {
+  const hasCursor = (input['cursor'] ?? Reflect.get(Object(input['body']), 'cursor')) !== undefined;
+  const options = { deadlineMs: served.deadlineMs, actor: callerOf(principal), viewer: viewerOf(principal), hasCursor };
+  const name = [input['name'], input['domain']].find((value) => typeof value === 'string');
+  return resolveOwnerFields(owners, fields, options, name).then((warnings) => {
     // A grant names an exact creator ID, so it keeps applying to the text that the request has.
     if (missingPermission(principal, operation.permissions?.(input as InputOf<Operation>) ?? []) !== undefined)
       for (const { text, set } of fields) set(text);
-    return resolved;
+    return warnings;
   });
 }
 

@@ -2,64 +2,62 @@
 // Replaces the people whom a request names with their owner IDs, before its permissions are checked and its handler runs.
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import type { operations } from '@shortlink/api/resources/all.ts';
+import { isPersonName, parseOwner } from '@shortlink/common/owner-names.ts';
 import { z } from 'zod';
-import type { Owners, ResolvedOwner, ResolveOptions } from '../../../services/people/owners.ts';
-import { namesPerson, personPrefix } from '../../../services/people/person-names.ts';
+import type { Owners, OwnerUse, ResolvedOwner, ResolveOptions } from '../../../services/people/owners.ts';
 import { addressIn, union } from '../../../services/people/user-record.ts';
-import type { User } from '../../../services/people/users.ts';
 import { formatGrant, personGrant } from '../../auth/grants.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 
-/**
- * - `filter` selects links, and `link` is the owner of a new one.
- * - `grant` receives existing links or a permission, so it fails if the person cannot be looked up.
- * - `item` is a `grant` in a list, whose other items must apply even if this one is ambiguous.
- * - `exact` is compared with other creator IDs, so only `person:` is resolved.
- * - `key` is an `exact` field of a new key.
- */
-type Use = 'filter' | 'link' | 'grant' | 'item' | 'exact' | 'key';
-
 interface OwnerField {
   readonly text: string;
-  readonly use: Use;
+  readonly use: OwnerUse;
+  /** Where to find the creator IDs that are accepted as they are. A team or domain is named in the request's path. */
+  readonly list?: { readonly kind: 'team' | 'domain' | 'history'; readonly code?: string };
   readonly set: (creatorId: string) => void;
 }
-
-export interface ResolvedFields {
-  readonly warnings: readonly string[];
-  readonly namedPeople: readonly User[];
-}
-
-export const noOwners: ResolvedFields = { warnings: [], namedPeople: [] };
 
 type Table = typeof operations;
 
 const warningsMax = 10;
 
-function field<T extends object>(parent: T, key: keyof T, use: Use): readonly OwnerField[] {
+function field<T extends object>(parent: T, key: keyof T, use: OwnerUse): readonly OwnerField[] {
   const text = parent[key];
-  if (typeof text !== 'string' || !(namesPerson(text) || addressIn(text) !== undefined)) return [];
+  if (typeof text !== 'string') return [];
+  const { kind } = parseOwner(text);
+  if (kind === 'literal' || (kind === 'team' && use !== 'filter')) return [];
   return [{ text, use, set: (creatorId) => void Reflect.set(parent, key, creatorId) }];
 }
 
-function items(list: readonly string[] = []): readonly OwnerField[] {
-  return list.flatMap((_, i) => field(list, i, 'item'));
+function items(kind: 'team' | 'domain', texts: readonly string[] = []): readonly OwnerField[] {
+  return texts.flatMap((_, i) => field(texts, i, 'recipient')).map((one) => ({ ...one, list: { kind } }));
 }
 
-function grantOwners(grants: readonly string[] = []): readonly OwnerField[] {
+/** A conditional transfer can undo an earlier one, and so may name any former owner of the link. */
+function transferOwners(body: InputOf<Table['transferLink']>['body']): readonly OwnerField[] {
+  const mayReturn = body.ifCreatorId !== undefined && parseOwner(body.creatorId).kind !== 'user';
+  const list = { kind: 'history', code: body.code } as const;
+  return [
+    ...field(body, 'creatorId', 'recipient').map((one) => (mayReturn ? { ...one, list } : one)),
+    ...field(body, 'ifCreatorId', 'exact').filter(({ text }) => isPersonName(text)),
+  ];
+}
+
+/** An owner grant decides who holds the key, so the handler resolves it. */
+function grantedCreators(grants: readonly string[] = []): readonly OwnerField[] {
   return grants.flatMap((given, i): OwnerField | [] => {
     const grant = personGrant(given);
-    if (grant === undefined) return [];
+    if (grant?.item !== 'creatorId') return [];
     const set = (value: string): void =>
       void Reflect.set(grants, i, value === grant.value ? given : formatGrant({ ...grant, value }));
-    return { text: grant.value, use: 'key', set };
+    return { text: grant.value, use: 'exact', set };
   });
 }
 
 /** The row keeps the text as a former owner, with which an import before a merge has derived its code. */
 function importedOwner(row: InputOf<Table['importLinks']>['body']['links'][number]): readonly OwnerField[] {
   const { source } = row;
-  return field(row, 'creatorId', 'filter').map(({ text, use }) => ({
+  return field(row, 'creatorId', 'import').map(({ text, use }) => ({
     text,
     use,
     set: (creatorId) => {
@@ -79,58 +77,48 @@ export const bodyOwners: {
   change: (parts) =>
     parts.flatMap(({ type, fields }) => (type === 'createLink' ? field(fields, 'creatorId', 'link') : [])),
   // A repeated import derives its codes from the owner, so it must keep an ID under which it has created links.
-  importLinks: (body) => [...field(body, 'defaultCreatorId', 'filter'), ...body.links.flatMap(importedOwner)],
-  transferLink: (body) => [...field(body, 'creatorId', 'grant'), ...field(body, 'ifCreatorId', 'exact')],
+  importLinks: (body) => [...field(body, 'defaultCreatorId', 'import'), ...body.links.flatMap(importedOwner)],
+  transferLink: transferOwners,
   purgeLinks: (body) => field(body, 'creatorId', 'filter'),
   createSharedReport: (body) => field(body, 'creatorId', 'filter'),
-  updateSharedReport: (body) => field(body, 'creatorId', 'grant'),
-  createWebhook: (body) => field(body, 'creatorId', 'grant'),
-  updateWebhook: (body) => field(body, 'creatorId', 'grant'),
-  createApiKey: (body) => [...field(body, 'creatorId', 'key'), ...grantOwners(body.grants)],
-  putDomain: ({ creators }) => items(creators),
-  setTeam: ({ members }) => items(members),
+  updateSharedReport: (body) => field(body, 'creatorId', 'recipient'),
+  createWebhook: (body) => field(body, 'creatorId', 'filter'),
+  updateWebhook: (body) => field(body, 'creatorId', 'filter'),
+  createApiKey: (body) => grantedCreators(body.grants),
+  putDomain: ({ creators }) => items('domain', creators),
+  setTeam: ({ members }) => items('team', members),
 };
 
-/** Returns the fields of a validated input that name a person or an address. */
+/** Returns the fields of a validated input that may need a lookup. */
 export function ownerFieldsOf(id: string, input: Record<string, unknown>): readonly OwnerField[] {
   return bodyOwners[id as keyof Table]?.(input['body'] as never) ?? field(input, 'creatorId', 'filter');
 }
 
-/** Changes the fields in place. @throws ServiceError */
+/** Changes the fields in place, and returns warnings. `name` is that of a team or domain. @throws ServiceError */
 export async function resolveOwnerFields(
   owners: Owners,
   fields: readonly OwnerField[],
   options: ResolveOptions,
-): Promise<ResolvedFields> {
-  const resolve = async ({ text, use }: OwnerField): Promise<ResolvedOwner> => {
-    if (use === 'filter' || use === 'link')
-      return owners.resolveIfAvailable(text, { ...options, isFilter: use === 'filter' });
-    if ((use === 'exact' || use === 'key') && !text.startsWith(personPrefix)) return { creatorId: text };
-    return owners.resolve(text, { ...options, mustBeUnique: use !== 'item', isCredential: use === 'key' });
-  };
+  name = '',
+): Promise<readonly string[]> {
+  const list = fields[0]?.list;
+  const listed = list === undefined ? [] : await owners.listedIn(list.kind, list.code ?? name, options);
   const results = new Map<string, Promise<ResolvedOwner>>();
-  const replacing = fields.map(async (one) => {
-    const key = `${one.use} ${one.text}`;
-    const result = results.get(key) ?? resolve(one);
+  const replacing = fields.map(async ({ text, use, set }) => {
+    const key = `${use} ${text}`;
+    const result = results.get(key) ?? owners.resolve(text, listed.includes(text) ? 'preview' : use, options);
     results.set(key, result);
-    const { creatorId, warning } = await result;
-    one.set(creatorId);
-    return warning;
+    const resolved = await result;
+    set(resolved.creatorId);
+    return resolved;
   });
-  const literal = fields.filter(({ text }) => !namesPerson(text) && text !== options.actor?.creatorId);
-  const addresses = union(literal.map(({ text }) => text));
-  const isBulk = literal.every(({ use }) => use === 'link' || use === 'filter');
-  const checking = isBulk ? owners.sampledWarnings(addresses, options) : owners.addressWarnings(addresses, options);
-  const found = await Promise.all([Promise.all(replacing), checking]);
-  // This warning is the same for every address, so it reveals nobody.
-  const general = literal
-    .filter(({ use }) => (use === 'grant' || use === 'item') && !options.viewer.seesPeople)
-    .map(
-      ({ text }) =>
-        `"${text}" is a literal creator ID, which may not be that of the person at this address; for a person, use user:ID`,
-    );
-  const namedPeople = (await Promise.all(results.values())).flatMap(({ person }) => person ?? []);
-  return { warnings: union(...found, general).slice(0, warningsMax), namedPeople };
+  const resolved = await Promise.all(replacing);
+  const literal = resolved
+    .filter(({ creatorId, person }) => person === undefined && addressIn(creatorId) !== undefined)
+    .map(({ creatorId }) => creatorId)
+    .filter((text) => text !== options.actor?.creatorId);
+  const warnings = resolved.map(({ warning }) => warning);
+  return union(warnings, await owners.sampledWarnings(union(literal), options)).slice(0, warningsMax);
 }
 
 /** Adds warnings to a response body, if its schema has a field for them. */

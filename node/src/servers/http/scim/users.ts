@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the SCIM endpoints for users.
-import type { ScimAttributes } from '../../../services/people/account-addresses.ts';
-import type { ScimChange, ScimResult, ScimUser } from '../../../services/people/scim-users.ts';
+import type { ScimAttributes, ScimChange, ScimResult, ScimUser } from '../../../services/people/scim-users.ts';
 import { patched, replaced } from './changes.ts';
 import { createdResponse, resourceResponse } from './messages.ts';
 import type { Resource, ScimHandler, ScimRequest, ScimResponse, Source } from './messages.ts';
@@ -70,14 +69,9 @@ function described({ describeChange }: ScimRequest, change: ScimChange): ScimCha
 /** A deactivation that matches nobody is normal before the first sign-in, but also results from a wrong mapping. */
 function describeResult(
   { describeChange }: ScimRequest,
-  { attributes, matchedUsers, remainingKeys, remainingUsers, remainingAddressKeys }: ScimResult,
+  { attributes, matchedUsers, remainingKeys }: ScimResult,
 ): void {
-  describeChange(`scim:${attributes.externalId}`, {
-    matchedUsers,
-    remainingKeys,
-    remainingUsers,
-    remainingAddressKeys,
-  });
+  describeChange(`scim:${attributes.externalId}`, { matchedUsers, remainingKeys });
 }
 
 function userResponse(user: ScimUser, request: ScimRequest): ScimResponse {

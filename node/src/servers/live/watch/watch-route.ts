@@ -77,7 +77,10 @@ class WatchStreams {
     const warnings = interest.streams?.flatMap((name) => patternWarning(name) ?? []) ?? [];
     let watch: Watch;
     try {
-      const names = await owners.resolveNames(interest.creators ?? [], { ...callWithin(clock, timeoutMs), actor });
+      const names = await owners.resolveNames(interest.creators ?? [], 'filter', {
+        ...callWithin(clock, timeoutMs),
+        actor,
+      });
       if (response.destroyed) return;
       const resolved = names.creatorIds.filter((id, i) => id !== interest.creators?.[i]);
       if (resolved.length > 0) request.demand(...resolved.map((id) => policy.watch('creatorId', id)));

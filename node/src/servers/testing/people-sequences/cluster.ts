@@ -11,7 +11,6 @@ import { apiKeyHandlers } from '../../http/access/api-key-handlers.ts';
 import { userHandlers } from '../../http/access/user-handlers.ts';
 import type { UserJson } from '../../http/access/user-json.ts';
 import type { Context } from '../../http/request/handler.ts';
-import { ownerFieldsOf, resolveOwnerFields } from '../../http/request/owner-fields.ts';
 import { servicesOver, testKeys, userPolicy } from '../api-fixture.ts';
 
 export const options = { deadlineMs: Infinity, actor: { name: 'root' } };
@@ -20,7 +19,8 @@ export interface Issued {
   /** The ID by which a response can name the credential: that of its key, or of its session's user. */
   readonly id: string;
   readonly credentials: Credentials;
-  readonly warnings?: string;
+  /** The user for whom it was issued. Undefined for the key of an application. */
+  readonly userId: string | undefined;
 }
 
 const anonymous = { authorization: undefined, hasClientCertificate: false };
@@ -29,6 +29,8 @@ export class Cluster {
   readonly shards = new FakeShards();
   readonly #dependencies = fakeDependencies(this.shards);
   readonly #keys = testKeys();
+  /** The option `auth.invitations`. A change applies from the next checkpoint that is restored. */
+  invitations: boolean | undefined = true;
   services = this.#newServices();
 
   /** Returns a function that restores the current data, and empties the caches. */
@@ -46,27 +48,29 @@ export class Cluster {
     const terms = { issuerId: 'root', expiresAtMs: undefined };
     const { userId, token } = await invitations.invite({ email, role: 'admin' }, terms, options);
     const session = await invitations.accept({ token, retryKey: 'key', isAdmin: async () => true }, undefined, options);
-    return { id: userId, credentials: { ...anonymous, session: session.token } };
+    return { id: userId, userId, credentials: { ...anonymous, session: session.token } };
   }
 
   async signIn(subject: string, claims: Claims): Promise<Issued> {
     const identity = { issuer: userPolicy.issuer, subject, claims, userInfo: async () => ({}) };
     const profile = await profileOf(identity, { ...userPolicy, groupsClaim: 'groups' });
     const { user, token } = await signIn(this.services, profile, Infinity);
-    return { id: user.id, credentials: { ...anonymous, session: token } };
+    return { id: user.id, userId: user.id, credentials: { ...anonymous, session: token } };
   }
 
-  async createKey(creatorId: string): Promise<Issued> {
-    const input = { body: { name: 'laptop', role: 'admin', creatorId } } as const;
-    const fields = ownerFieldsOf('createApiKey', input);
-    const resolved = await resolveOwnerFields(this.services.owners, fields, {
-      ...options,
-      viewer: { seesPeople: true },
-    });
-    const key = await apiKeyHandlers(this.services).createApiKey(input, contextWith(resolved));
-    const { id, token, warnings } = key as { id: string; token: string; warnings?: readonly string[] };
-    const credentials = { ...anonymous, authorization: `Bearer ${token}` };
-    return { id, credentials, warnings: JSON.stringify([resolved.warnings, warnings]) };
+  async createKey(creatorId: string, application?: true): Promise<Issued> {
+    const input = { body: { name: 'laptop', role: 'admin', creatorId, application } } as const;
+    const key = await apiKeyHandlers(this.services).createApiKey(input, contextWith({}));
+    const { id, token, holderId } = key as { id: string; token: string; holderId?: string };
+    return { id, userId: holderId, credentials: { ...anonymous, authorization: `Bearer ${token}` } };
+  }
+
+  async detachKey(id: string): Promise<void> {
+    await apiKeyHandlers(this.services).updateApiKey({ id, body: { application: true } }, contextWith({}));
+  }
+
+  async enable(id: string): Promise<void> {
+    await userHandlers(this.services).updateUser({ id, body: { disabled: false } }, contextWith({}));
   }
 
   /** Returns what the response names as remaining. */
@@ -102,7 +106,10 @@ export class Cluster {
   }
 
   #newServices(): ReturnType<typeof servicesOver> {
-    return servicesOver(this.#dependencies, undefined, 0, { keys: this.#keys });
+    return servicesOver(this.#dependencies, undefined, 0, {
+      keys: this.#keys,
+      policy: { invitations: this.invitations },
+    });
   }
 }
 

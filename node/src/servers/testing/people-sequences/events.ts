@@ -3,8 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { SignInError } from '../../../ports/identity-provider.ts';
-import type { ScimAttributes } from '../../../services/people/account-addresses.ts';
-import type { ScimResult } from '../../../services/people/scim-users.ts';
+import type { ScimAttributes, ScimResult } from '../../../services/people/scim-users.ts';
 import { options } from './cluster.ts';
 import type { Cluster, Issued } from './cluster.ts';
 
@@ -22,20 +21,11 @@ export interface Human {
   /** Their latest user. */
   userId?: string | undefined;
   hasLeft?: boolean;
-  /** Set if they have left with an account that never had their address, so that their invitation looks current. */
-  hasLeftUnseen?: boolean;
-  /** Set if they have signed in with an address that is not theirs, so that nothing connects their users. */
-  hasClaimed?: boolean;
-  /** Set if another account has had their address while they had no older account, or if theirs has lacked it. */
-  isShadowed?: boolean;
 }
 
 export interface Credential extends Issued {
   readonly kind: 'invitation' | 'sign-in' | 'key';
-  /** The human who holds it. */
-  holder: string;
-  /** Set for a key that matched nobody. This address is all that identifies it. */
-  unmatchedAddress?: string | undefined;
+  userId: string | undefined;
   state: 'working' | 'suspended' | 'revoked';
 }
 
@@ -43,24 +33,31 @@ export interface Credential extends Issued {
 export interface World {
   readonly humans: readonly Human[];
   readonly credentials: Credential[];
-  /** The human behind each owner ID. */
+  /** The user who first wrote under each creator ID. */
   readonly owners: Record<string, string>;
+  /** The human for whom each user was created. */
+  readonly users: Record<string, string>;
+  hasProviderAdmin?: boolean;
 }
 
 export interface Outcome {
   readonly issued?: Issued & Pick<Credential, 'kind'>;
   /** The address that the provider has verified for this sign-in. */
   readonly verifiedAddress?: string | undefined;
-  /** Set if the event has reported an offboarding as complete: the text that names what remains. */
+  /** The creator ID that the request for a person's key has named. */
+  readonly named?: string;
+  /** Set if an administrator's offboarding has succeeded: the text that names what remains. */
   readonly remaining?: string | undefined;
   /** The account that the event has deactivated or deleted, as it was before. */
   readonly deactivated?: Human['account'];
   readonly offboardedId?: string;
+  readonly revokedId?: string;
   readonly hasLostRole?: boolean;
 }
 
 export interface Turn {
   readonly cluster: Cluster;
+  readonly world: World;
   readonly human: Human;
   readonly other: Human;
   readonly address: string;
@@ -114,25 +111,46 @@ function deactivate(request: (turn: Turn) => Promise<ScimResult>, changes: Parti
       const deactivated = defined(turn.human.account, 'the account');
       turn.human.account = { ...deactivated, isActive: false };
       const result = await request(turn).catch(ignoreRejection);
-      if (result === undefined) return { deactivated };
-      Object.assign(turn.human, changes);
-      if (changes.hasLeft === true && deactivated.shape === 'mistaken') turn.human.hasLeftUnseen = true;
-      const named = JSON.stringify([result.remainingKeys, result.remainingUsers, result.remainingAddressKeys]);
-      return { deactivated, remaining: result.active ? undefined : named };
+      if (result !== undefined) Object.assign(turn.human, changes);
+      return { deactivated };
     },
   };
 }
 
-function signIn(verified: boolean | undefined, addressOf = (own: string) => own): PersonEvent {
+function signIn(verified: boolean | undefined, addressOf = (own: string) => own, group = 'admins'): PersonEvent {
   return {
     isPossible: always,
-    run: async ({ cluster, human, address }) => {
-      const claims = { email: addressOf(address), email_verified: verified, groups: ['admins'] };
+    run: async ({ cluster, world, human, address }) => {
+      const claims = { email: addressOf(address), email_verified: verified, groups: [group] };
       const issued = await cluster.signIn(human.name, claims);
-      human.hasClaimed ||= claims.email !== address;
-      human.accountUserId = issued.id;
+      world.hasProviderAdmin ||= group === 'admins';
       human.userId = issued.id;
-      return { issued: { ...issued, kind: 'sign-in' }, verifiedAddress: verified ? address : undefined };
+      return { issued: { ...issued, kind: 'sign-in' }, verifiedAddress: verified ? claims.email : undefined };
+    },
+  };
+}
+
+function createKey(nameOf: (turn: Turn) => string | undefined, application?: true): PersonEvent {
+  return {
+    isPossible: (turn) => nameOf(turn) !== undefined,
+    run: async (turn) => {
+      const named = defined(nameOf(turn), 'the name');
+      const issued = { ...(await turn.cluster.createKey(named, application)), kind: 'key' } as const;
+      return application ? { issued } : { issued, named };
+    },
+  };
+}
+
+/** Changes the latest key, unless it is revoked. */
+function changeKey(change: (cluster: Cluster, key: Credential) => Promise<Outcome>): PersonEvent {
+  const keyIn = ({ credentials }: World): Credential | undefined =>
+    credentials.findLast(({ kind, state }) => kind === 'key' && state !== 'revoked');
+  return {
+    isPossible: ({ world, human }) => human === world.humans[0] && keyIn(world) !== undefined,
+    run: async ({ cluster, world }) => {
+      // In a written sequence, the cluster may have rejected the key.
+      const key = keyIn(world);
+      return key === undefined ? {} : change(cluster, key);
     },
   };
 }
@@ -158,16 +176,24 @@ export const events: Readonly<Record<string, PersonEvent>> = {
       return { issued: { ...issued, kind: 'invitation' } };
     },
   },
-  createKey: {
-    isPossible: always,
-    run: async ({ cluster, address }) => ({
-      issued: { ...(await cluster.createKey(`person:${address}`)), kind: 'key' },
-    }),
-  },
+  keyForAddress: createKey(({ address }) => address),
+  keyForPerson: createKey(({ address }) => `person:${address}`),
+  keyForId: createKey(({ human }) => human.userId && `user:${human.userId}`),
+  applicationKey: createKey(({ human, address }) => (human.userId ? `user:${human.userId}` : address), true),
+  revokeKey: changeKey(async (cluster, { id }) => {
+    await cluster.services.apiKeys.revoke(id, options);
+    return { revokedId: id };
+  }),
+  detachKey: changeKey(async (cluster, key) => {
+    await cluster.detachKey(key.id);
+    key.userId = undefined;
+    return {};
+  }),
   signInVerified: signIn(true),
   signInUnverified: signIn(false),
   signInWithoutClaim: signIn(undefined),
   claimOtherAddress: signIn(false, otherAddress),
+  signInAsMember: signIn(true, undefined, 'members'),
   loseRole: {
     isPossible: ({ human }) => human.userId !== undefined && human.userId === human.accountUserId,
     run: async ({ cluster, human, address }) => {
@@ -209,6 +235,13 @@ export const events: Readonly<Record<string, PersonEvent>> = {
   ),
   disableUser: offboard('disable'),
   deleteUser: offboard('delete'),
+  enableUser: {
+    isPossible: ({ human }) => human.userId !== undefined,
+    run: async ({ cluster, human }) => {
+      await cluster.enable(defined(human.userId, 'the user'));
+      return {};
+    },
+  },
 };
 
 /** The events that remain for someone who has left. */

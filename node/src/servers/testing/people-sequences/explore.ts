@@ -6,7 +6,7 @@ import { freshMs } from '../../../services/people/record-cache.ts';
 import type { UserJson } from '../../http/access/user-json.ts';
 import { Cluster, options } from './cluster.ts';
 import { addresses, events, eventsAfterLeaving, ignoreRejection } from './events.ts';
-import type { Human, Outcome, Turn, World } from './events.ts';
+import type { Outcome, Turn, World } from './events.ts';
 import { checkInvariants } from './invariants.ts';
 
 export interface State {
@@ -28,16 +28,18 @@ export class Explorer {
   readonly cluster = new Cluster();
   readonly #empty: State = {
     lines: [],
-    world: { humans: [{ name: 'eve' }, { name: 'fin' }], credentials: [], owners: {} },
+    world: { humans: [{ name: 'eve' }, { name: 'fin' }], credentials: [], owners: {}, users: {} },
     listed: [],
     restore: this.cluster.checkpoint(),
     violations: [],
   };
 
-  /** Takes the events of a text such as `eve@a invite; eve@a disableUser`. */
+  /** Takes the events of a text such as `eve@a invite; eve@a disableUser`. Guests are admitted until `defaults`. */
   async run(text: string): Promise<State> {
     let state = this.#empty;
-    for (const line of text.split('; ').filter(Boolean)) state = await this.take(state, line);
+    for (const line of text.split('; ').filter(Boolean))
+      if (line === 'defaults') this.cluster.invitations = undefined;
+      else state = await this.take(state, line);
     return state;
   }
 
@@ -94,18 +96,20 @@ export class Explorer {
       return (await defined(events[name], name).run(turn).catch(ignoreRejection)) ?? {};
     };
     state.restore();
-    await prepare?.(async () => attempt(structuredClone(state.world)));
+    // An attempt can succeed although a write fails, and a deletion cannot be repeated then.
+    let first: Outcome = {};
+    await prepare?.(async () => (first = await attempt(structuredClone(state.world))));
     const world = structuredClone(state.world);
-    const outcome = await attempt(world);
+    const outcome = { ...first, ...(await attempt(world)) };
     cluster.shards.nowMs += freshMs;
-    noteShadowing(world.humans);
     const listed = await cluster.listUsers();
-    const step = { ...this.#turnOf(world, who), ...outcome, world, listed: state.listed };
+    const step = { ...this.#turnOf(world, who), ...outcome, listed: state.listed };
     const violations = [...state.violations, ...(await checkInvariants(step, listed))];
     return { lines: [...state.lines, line], world, listed, violations, restore: cluster.checkpoint() };
   }
 
-  #turnOf({ humans }: World, who: string): Turn {
+  #turnOf(world: World, who: string): Turn {
+    const { humans } = world;
     const [name, label] = who.split('@');
     const human = defined(
       humans.find((one) => one.name === name),
@@ -115,7 +119,7 @@ export class Explorer {
       humans.find((one) => one !== human),
       'the other person',
     );
-    return { cluster: this.cluster, human, other, address: label === 'a' ? addresses.a : addresses.b };
+    return { cluster: this.cluster, world, human, other, address: label === 'a' ? addresses.a : addresses.b };
   }
 
   /** Omits times and random values, apart from the order in which the accounts were created. */
@@ -123,25 +127,11 @@ export class Explorer {
     const { users, apiKeys, scimUsers } = this.cluster.services;
     const accounts = (await scimUsers.list(options)).toSorted((a, b) => a.createdAtMs - b.createdAtMs);
     const keys = (await apiKeys.listAll(options)).map((key) => [key.creatorId, key.holderId, apiKeys.statusOf(key)]);
-    const credentials = world.credentials.map(({ id, kind, holder, state }) => [kind === 'key' || id, holder, state]);
+    const credentials = world.credentials.map(({ kind, userId, state }) => [kind, userId, state]);
     const sets = [keys, credentials].map((list) => [...new Set(list.map(String))].toSorted());
-    return JSON.stringify([world.humans, sets, await users.allWithTombstones(options), accounts], (field, value) =>
-      /AtMs$|^(?:sessionEpoch|invitation|revokedKeyIds)$/.test(field)
-        ? undefined
-        : field === 'keyIds'
-          ? Boolean(value)
-          : (value as unknown),
+    const records = await users.allWithTombstones(options);
+    return JSON.stringify([world.humans, world.hasProviderAdmin, sets, records, accounts], (field, value) =>
+      /AtMs$|^(?:sessionEpoch|invitation|revokedKeyIds)$/.test(field) ? undefined : (value as unknown),
     );
-  }
-}
-
-/** Finds those whom the provider's accounts do not identify. See "Limits" in the specification. */
-function noteShadowing(humans: readonly Human[]): void {
-  for (const human of humans) {
-    const { address, account } = human;
-    const other = humans.find((one) => one !== human);
-    if (address === undefined || account?.addresses.includes(address) === true) continue;
-    if (account !== undefined || (other?.account?.isActive === true && other.account.addresses.includes(address)))
-      human.isShadowed = true;
   }
 }

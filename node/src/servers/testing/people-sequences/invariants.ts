@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks the invariants of docs/spec/people.md after an event, by trying every credential that was ever issued.
+import { defined } from '@shortlink/common/assert.ts';
 import { creatorIdOf } from '@shortlink/common/user-ids.ts';
 import type { StoredUser } from '../../../services/people/user-record.ts';
 import type { Principal } from '../../auth/principals.ts';
 import type { UserJson } from '../../http/access/user-json.ts';
 import { options } from './cluster.ts';
-import type { Credential, Outcome, Turn, World } from './events.ts';
+import type { Credential, Outcome, Turn } from './events.ts';
 
 export interface Step extends Turn, Outcome {
-  readonly world: World;
   /** The list of people before the event. */
   readonly listed: readonly UserJson[];
 }
@@ -16,82 +16,104 @@ export interface Step extends Turn, Outcome {
 /** Returns the violations, and updates the states of the credentials. */
 export async function checkInvariants(step: Step, listedAfter: readonly UserJson[]): Promise<readonly string[]> {
   const { cluster, world, human, issued } = step;
-  if (issued !== undefined) world.credentials.push({ ...issued, holder: human.name, state: 'working' });
-  const violations: (string | undefined)[] = [];
+  const violations = [wrongRecipient(step), unnamedDuplicate(step, listedAfter)];
+  if (issued !== undefined) {
+    // A key that names no holder still has the access of the person whom the request named.
+    const userId = issued.userId ?? (step.named === undefined ? undefined : selectedBy(step)[0]?.id);
+    world.credentials.push({ ...issued, userId, state: 'working' });
+    if (userId !== undefined) world.users[userId] ??= human.name;
+    if (issued.kind === 'sign-in') human.accountUserId = issued.id;
+  }
+  for (const user of listedAfter) world.owners[creatorIdOf(user)] ??= user.id;
   for (const credential of world.credentials) {
     const principal = await cluster.principalOf(credential.credentials);
+    const isWithdrawn = withdraws(step, credential);
     const problems =
       principal === undefined
-        ? [collateral(step, credential)]
+        ? [isWithdrawn ? undefined : collateral(step, credential)]
         : [
             impersonation(step, credential, principal),
-            unnamedAccess(step, credential, listedAfter),
+            isWithdrawn || hasLeft(step, credential) ? 'PE-I2: still works' : undefined,
             credential.state === 'revoked' ? 'PE-I4: works again' : undefined,
-            accessWithoutRole(step, credential, principal),
+            excessAccess(credential, principal, listedAfter),
           ];
-    violations.push(...problems.map((text) => text?.replace(':', `: the ${credential.kind} of ${credential.holder}`)));
+    violations.push(...problems.map((text) => text?.replace(':', `: the ${credential.kind}`)));
     if (principal !== undefined) credential.state = 'working';
-    else if (step.remaining !== undefined && credential.state === 'working') credential.state = 'revoked';
+    else if (isWithdrawn) credential.state = 'revoked';
     else if (credential.state === 'working') credential.state = 'suspended';
   }
   const users = await cluster.services.users.allWithTombstones(options);
   return [...violations, ...users.map(invalidFields)].filter((text) => text !== undefined);
 }
 
-function impersonation(step: Step, credential: Credential, { creatorId = '' }: Principal): string | undefined {
-  const { world, issued, verifiedAddress, listed } = step;
-  // The text is no person's owner ID.
-  credential.unmatchedAddress = /^person:(.*)/.exec(creatorId)?.[1];
-  if (credential.unmatchedAddress !== undefined) return undefined;
-  const owner = (world.owners[creatorId] ??= credential.holder);
-  if (owner === credential.holder) return undefined;
-  const user = listed.find((one) => creatorIdOf(one) === creatorId);
-  if (user !== undefined && issued?.credentials === credential.credentials) {
-    const isTrusted = user.invited && !user.emailOutdated && user.email === verifiedAddress;
-    // An administrator can issue a key for anyone, provided that the response says whose it is.
-    const isNamed = step.human.account?.addresses.includes(step.address) !== true || !user.emailOutdated;
-    // To the cluster, this is a request for a key for a person who still works here, so it has nothing to warn of.
-    const looksCurrent = user.invited && !user.disabled && !user.emailOutdated;
-    const isAsRequested = credential.kind === 'key' && step.other.hasLeftUnseen === true && looksCurrent;
-    if (isTrusted || isAsRequested || (isNamed && issued.warnings?.includes(user.id))) {
-      credential.holder = owner;
-      return undefined;
-    }
-  }
-  return `PE-I1: acts as ${owner}`;
-}
-
-function unnamedAccess(step: Step, credential: Credential, listed: readonly UserJson[]): string | undefined {
-  const { human, remaining, deactivated } = step;
-  if (remaining === undefined || credential.holder !== human.name || remaining.includes(credential.id))
-    return undefined;
-  const isScim = deactivated !== undefined;
-  if (!isScim && human.hasClaimed === true && credential.id !== step.offboardedId) return undefined;
-  // Nothing connects an account that has never had a person's address to their invitation or keys.
-  if (isScim && credential.kind !== 'sign-in' && deactivated.shape === 'mistaken') return undefined;
-  // Naming a person names their keys, because disabling them revokes those.
-  const holder = listed.find(({ addressKeys = [] }) => addressKeys.some(({ id }) => id === credential.id));
-  if (isScim && holder !== undefined && remaining.includes(holder.id)) return undefined;
-  const warned = listed.flatMap(({ disabled, remainingKeys = [] }) => (disabled ? remainingKeys : []));
-  return isScim && warned.some(({ id }) => id === credential.id) ? undefined : 'PE-I2: still works, and is not named';
-}
-
-function collateral(step: Step, credential: Credential): string | undefined {
-  const { human, other, deactivated } = step;
-  if (credential.state !== 'working' || credential.holder === human.name || other.hasLeft) return undefined;
-  // An inactive account covers only those who have no active one.
-  const isCovered = deactivated?.isActive === true || other.account?.isActive !== true;
-  const sharesAddress = deactivated?.addresses.some(
-    (address) => address === credential.unmatchedAddress || (isCovered && address === other.address),
+/** Returns the people whom the request for a key has named, according to the list that an administrator sees. */
+function selectedBy({ listed, named }: Step): readonly UserJson[] {
+  return listed.filter(
+    ({ id, email, emailUnverified }) =>
+      named === `user:${id}` || (!emailUnverified && [email, `person:${email}`].includes(named)),
   );
-  if (credential.kind !== 'sign-in' && (sharesAddress === true || other.isShadowed === true)) return undefined;
-  return 'PE-I3: has stopped working';
 }
 
-function accessWithoutRole(step: Step, credential: Credential, { creatorId }: Principal): string | undefined {
-  const user = step.listed.find(({ id }) => id === step.human.accountUserId);
-  const isTheirs = user !== undefined && creatorIdOf(user) === creatorId && credential.holder === step.human.name;
-  return step.hasLostRole === true && isTheirs ? 'PE-I5: works without a role' : undefined;
+/** Checks for whom a new credential was issued. */
+function wrongRecipient(step: Step): string | undefined {
+  const { issued, world, human, listed, named, verifiedAddress } = step;
+  if (issued === undefined) return undefined;
+  if (issued.kind === 'key') {
+    // An address that was once verified stays confirmed, although the list shows it as unverified.
+    const confirmed = listed.filter(({ email }) => [email, `person:${email}`].includes(named));
+    const people = selectedBy(step).length > 0 ? selectedBy(step) : confirmed;
+    const isRight = named === undefined || (people.length === 1 && [undefined, people[0]?.id].includes(issued.userId));
+    return isRight ? undefined : 'PE-I1: the key was not issued for one listed person';
+  }
+  const id = defined(issued.userId, 'the user');
+  const isContinued = listed.some((user) => user.id === id && user.invited && user.email === verifiedAddress);
+  const isOwn = issued.kind === 'sign-in' && (world.users[id] === human.name || id === human.accountUserId);
+  const isRight = world.users[id] === undefined || isContinued || isOwn;
+  return isRight ? undefined : `PE-I1: the ${issued.kind} has become an existing person`;
+}
+
+function impersonation({ world }: Step, { userId }: Credential, { creatorId = '' }: Principal): string | undefined {
+  return world.owners[creatorId] === userId ? undefined : 'PE-I1: acts as someone else';
+}
+
+/** Whether the event must end a credential permanently. */
+function withdraws(step: Step, { id, userId }: Credential): boolean {
+  const { human, listed, deactivated, offboardedId, revokedId } = step;
+  if (id === revokedId || (userId !== undefined && userId === offboardedId)) return true;
+  const user = listed.find((one) => one.id === userId);
+  if (deactivated === undefined || user === undefined) return false;
+  if (!user.invited) return userId === human.accountUserId;
+  return deactivated.isActive && deactivated.addresses.some((address) => address === user.email);
+}
+
+/** Without guests, a deactivation leaves a human no way in, whatever the addresses of their account. */
+function hasLeft({ cluster, world, human, deactivated }: Step, { userId = '' }: Credential): boolean {
+  const hasGuests = cluster.invitations === true || world.hasProviderAdmin !== true;
+  const isTheirs = world.users[userId] === human.name && world.humans.every((one) => one.accountUserId !== userId);
+  return deactivated !== undefined && !hasGuests && isTheirs;
+}
+
+function unnamedDuplicate({ listed, offboardedId, remaining }: Step, after: readonly UserJson[]): string | undefined {
+  const email = listed.find(({ id }) => id === offboardedId)?.email;
+  const isMissed = after.some((user) => user.email === email && !user.disabled && !remaining?.includes(user.id));
+  return email !== undefined && isMissed ? 'PE-I2: a probable duplicate is not named' : undefined;
+}
+
+function collateral(step: Step, { kind, userId, state }: Credential): string | undefined {
+  const { cluster, world, human, listed, issued, hasLostRole } = step;
+  if (state !== 'working') return undefined;
+  const isInvited = listed.some(({ id, invited }) => id === userId && invited);
+  const isSuspended = isInvited && cluster.invitations !== true && world.hasProviderAdmin === true;
+  const isReplaced = kind === 'invitation' && issued?.kind === 'sign-in' && issued.userId === userId;
+  const hasNoRole = hasLostRole === true && userId === human.accountUserId;
+  return isSuspended || isReplaced || hasNoRole ? undefined : 'PE-I3: has stopped working';
+}
+
+function excessAccess({ userId }: Credential, { scope }: Principal, listed: readonly UserJson[]): string | undefined {
+  if (userId === undefined) return undefined;
+  const user = listed.find(({ id }) => id === userId);
+  const role = user?.disabled === false ? user.role : undefined;
+  return role === 'admin' || (role !== undefined && scope !== 'admin') ? undefined : 'PE-I5: exceeds its person';
 }
 
 function invalidFields(user: StoredUser): string | undefined {
@@ -101,6 +123,6 @@ function invalidFields(user: StoredUser): string | undefined {
     ? hasNoAccount && invited === undefined && email === undefined && user.disabled
     : invited === undefined
       ? issuer !== '' && subject !== ''
-      : hasNoAccount && (invited.addresses === undefined || invited.externalId !== undefined);
+      : hasNoAccount;
   return isValid ? undefined : `PE-I6: a user has fields of two states: ${JSON.stringify(user)}`;
 }

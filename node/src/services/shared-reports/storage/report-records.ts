@@ -2,12 +2,12 @@
 // Stores shared reports. The IDs of one link's reports start with the same digits, so one range read lists them.
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import { idRangeOf, newChildId } from '../../people/secrets.ts';
 import { jsonRecords } from '../../records/json-records.ts';
 import { newRecordStore } from '../../records/records.ts';
 import type { RecordStore, RecordType, StoredRecord } from '../../records/records.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { idRangeOf, newChildId } from '../../shared/secrets.ts';
 
 /** Names a link, or else a tag, a campaign or both. A report that names none covers all links of its owner or domain. */
 export interface Subject {

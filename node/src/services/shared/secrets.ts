@@ -2,7 +2,7 @@
 // API keys, sessions, invitations and shared reports have tokens of the form PREFIX_ID_SECRET. The ID locates the record,
 // which stores only the token's SHA-256 hash. The secret has 256 random bits, so a slow password hash would add nothing.
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
-import type { ServiceDependencies } from '../shared/dependencies.ts';
+import type { ServiceDependencies } from './dependencies.ts';
 
 type Prefix = 'sli' | 'slk' | 'slr' | 'sls';
 

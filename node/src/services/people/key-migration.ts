@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// Converts the stored keys that name a person without belonging to a stored one (docs/spec/people.md). The migration keeps
+// no state and writes only formats that every supported release reads. Each step recognizes its own result, so it can be
+// repeated after a crash, after a restore and on several nodes at once. The functions throw ServiceError.
+import { newestLevel } from '@shortlink/common/levels.ts';
+import { parseOwner } from '@shortlink/common/owner-names.ts';
+import { roles } from '@shortlink/common/roles.ts';
+import { levelOf } from '../../core/cluster/cluster-map.ts';
+import { callWithin } from '../../ports/deadline.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { JobScheduler, ledShards } from '../shared/leader-jobs.ts';
+import type { JobTools } from '../shared/leader-jobs.ts';
+import { isUnrevoked } from './api-keys.ts';
+import type { ApiKey } from './api-keys.ts';
+import { isEnabled } from './directory.ts';
+import type { PeopleStores } from './directory.ts';
+import { detachKey, heldKeysOf, isOwnerIdOfPerson } from './held-keys.ts';
+import type { DetachStores } from './held-keys.ts';
+import { addressIn } from './user-record.ts';
+
+const roundIntervalMs = 1000;
+const followerIntervalMs = 5000;
+/** Below the newest level, a node of the last release may still write such keys. */
+const repeatIntervalMs = 60_000;
+const timeoutMs = 30_000;
+
+/** Gives a key its stored holder, if it can have one. Authentication also calls this, so no key waits for the job. */
+export async function bindKey(stores: PeopleStores, key: ApiKey, options: WriteOptions): Promise<void> {
+  const { users, apiKeys } = stores;
+  if (!isUnrevoked(key)) return;
+  const holderId = apiKeys.holderIdOf(key);
+  if (holderId !== undefined) return storeHolder(stores, holderId, options);
+  const name = parseOwner(key.creatorId);
+  if (name.kind !== 'user' || !apiKeys.isUnbound(key)) return;
+  await storeHolder(stores, name.id, options);
+  const user = await users.find(name.id, linearizable(options));
+  // A key that is older than the person was created for someone else, whose ID they were given.
+  if (user !== undefined && user.createdAtMs <= key.createdAtMs)
+    await apiKeys.reassign(key.id, { holderId: user.id }, options);
+}
+
+/** Stores someone who is known only from their keys. The highest role counts, and an expired key only if none is active. */
+async function storeHolder(stores: PeopleStores, id: string, options: WriteOptions): Promise<void> {
+  const { users, apiKeys } = stores;
+  if (await users.isTaken(id, options)) return;
+  const keys = (await heldKeysOf(stores, { id }, options)).toSorted((a, b) => b.createdAtMs - a.createdAtMs);
+  const ranked = roles.flatMap((role) => keys.filter((key) => key.role === role).map((key) => ({ ...key, role })));
+  const main = ranked.findLast((key) => apiKeys.statusOf(key) === 'active') ?? ranked.at(-1);
+  const address = addressIn(main?.creatorId);
+  if (main === undefined || address === undefined) return;
+  const { name, role, ownerId = main.creatorId, lastUsedAtMs = 0 } = main;
+  const user = {
+    ...users.newInvited(id, address, name, role),
+    creatorId: addressIn(ownerId) === undefined ? undefined : ownerId,
+    createdAtMs: Math.min(...keys.map(({ createdAtMs }) => createdAtMs)),
+    lastSignInAtMs: lastUsedAtMs,
+  };
+  await users.add(user, options);
+}
+
+/** `newCall` returns the deadline of each step. */
+export async function migrateKeys(stores: DetachStores, newCall: () => WriteOptions): Promise<void> {
+  const { users, apiKeys } = stores;
+  const keys = (await apiKeys.listService(newCall())).filter(isUnrevoked);
+  for (const key of keys) await bindKey(stores, key, newCall());
+  for (const key of keys.filter(({ isApplication }) => isApplication === true))
+    if (await isOwnerIdOfPerson(stores, key.creatorId, newCall())) await detachKey(stores, key, newCall());
+  const people = users.admitsStandIns ? await users.allWithTombstones(newCall()) : [];
+  if (people.some((user) => !user.invited && isEnabled(user) && users.roleOf(user) === 'admin'))
+    await users.dismissStandIns(newCall());
+}
+
+/** Runs the migration on the leader of the first shard, until it has succeeded at the newest level. */
+export class KeyMigration {
+  readonly #tools: ServiceDependencies & JobTools & DetachStores;
+  readonly #jobs: JobScheduler;
+  /** The monotonic time of the next attempt. */
+  #nextMs = -Infinity;
+
+  constructor(tools: ServiceDependencies & JobTools & DetachStores) {
+    this.#tools = tools;
+    this.#jobs = new JobScheduler(tools);
+    this.#jobs.repeat('keyMigration', async () => this.round(), roundIntervalMs);
+  }
+
+  stop(): void {
+    this.#jobs.stop();
+  }
+
+  async round(): Promise<void> {
+    const { shards, clock, onRound } = this.#tools;
+    const map = shards.map();
+    if (map === undefined || this.#jobs.isStopped || clock.monotonicMs() < this.#nextMs) return;
+    const isLeader = (await ledShards(this.#tools)).some((id) => id === map.shards[0]?.id);
+    if (isLeader) await migrateKeys(this.#tools, () => callWithin(clock, timeoutMs));
+    this.#nextMs = clock.monotonicMs() + (isLeader ? repeatIntervalMs : followerIntervalMs);
+    if (!isLeader || levelOf(map) < newestLevel) return;
+    // A stopped scheduler no longer reports its round, so an earlier failure would remain a health problem.
+    onRound?.('keyMigration', undefined);
+    this.stop();
+  }
+}
