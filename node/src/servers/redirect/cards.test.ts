@@ -51,7 +51,7 @@ test.each(fetchers)('the fetcher of %s gets the card, which no cache may store',
   expect(outcomeOf(response)).toBe('200');
   expect(await parse(response)).toMatchObject(parsedCard);
   expect(response).toContain('\r\nCache-Control: private, no-store\r\n');
-  expect(response).toContain('\r\nVary: User-Agent\r\n');
+  expect(response).toContain('\r\nVary: Accept, Accept-Language, User-Agent\r\n');
   expect(response).not.toContain('<script');
   expect(counted).toEqual(['a']);
 });

@@ -151,7 +151,7 @@ export class Responses {
 
   /** No cache may store the page. `Vary` also keeps it from people if a cache is configured to ignore that. */
   card(html: RenderedPage, { isHead, close }: PageResponse): string {
-    return this.#html('200 OK\r\nVary: User-Agent\r\n', html, { isHead, close, html });
+    return this.#html('200 OK\r\n', html, { isHead, close, html }, ', User-Agent');
   }
 
   /** Permits a script's request with any header, without a lookup. Returns undefined if no origin is allowed. */
@@ -178,9 +178,14 @@ export class Responses {
     return this.#uncached('200 OK\r\nContent-Type: application/opensearchdescription+xml\r\n', '', xml, response);
   }
 
-  #html(start: string, minimal: { readonly body: string; readonly policy: string }, response: PageResponse): string {
+  #html(
+    start: string,
+    minimal: { readonly body: string; readonly policy: string },
+    response: PageResponse,
+    alsoVariesBy = '',
+  ): string {
     const { body, policy, language } = response.html ?? { ...minimal, language: 'en' };
-    const negotiation = `Content-Language: ${language}\r\nVary: Accept, Accept-Language\r\n`;
+    const negotiation = `Content-Language: ${language}\r\nVary: Accept, Accept-Language${alsoVariesBy}\r\n`;
     const fields = `X-Robots-Tag: noindex\r\nX-Content-Type-Options: nosniff\r\nContent-Security-Policy: ${policy}\r\n${negotiation}`;
     return this.#uncached(`${start}Content-Type: text/html; charset=utf-8\r\n`, fields, body, response);
   }

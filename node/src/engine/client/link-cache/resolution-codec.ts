@@ -2,7 +2,7 @@
 // The form of a resolution in the link cache. It never leaves the thread's memory, so it can change freely.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import type { LinkCard, LinkOptions } from '@shortlink/common/link-attributes.ts';
+import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
 import type { LinkResolution } from '../../../core/statemachine/reads/resolution.ts';
 
 /** A destination is stored field by field. Options and the other resolutions are rarer, and are stored as JSON. */
@@ -11,7 +11,7 @@ const forms = { found: 0, conditional: 1, other: 2 } as const;
 const resetPrefix = 3;
 /** Precedes the form if the link reports its clicks, with its external ID or an empty text. */
 const reportPrefix = 4;
-/** Precedes the form, with the link's card as JSON. */
+/** Precedes the form, with the three texts of the link's card. Parsing JSON would slow down people's redirects. */
 const cardPrefix = 5;
 
 export function writeResolution(writer: ByteWriter, resolution: LinkResolution): void {
@@ -22,7 +22,10 @@ export function writeResolution(writer: ByteWriter, resolution: LinkResolution):
   const { kind, url, expiresAtMs = -1, createRevision, creatorId } = resolution;
   if (resolution.resetRevision !== undefined) writer.uint8(resetPrefix).varint(resolution.resetRevision);
   if (resolution.reportClicks === true) writer.uint8(reportPrefix).text(resolution.externalId ?? '');
-  if (resolution.card !== undefined) writer.uint8(cardPrefix).text(JSON.stringify(resolution.card));
+  if (resolution.card !== undefined) {
+    const { cardTitle = '', cardDescription = '', cardImageUrl = '' } = resolution.card;
+    writer.uint8(cardPrefix).text(cardTitle).text(cardDescription).text(cardImageUrl);
+  }
   writer.uint8(forms[kind]).text(url).text(creatorId);
   writer.varint(createRevision).varint(expiresAtMs + 1);
   if (resolution.kind === 'conditional')
@@ -44,7 +47,11 @@ export function readResolution(reader: ByteReader): LinkResolution {
     );
   }
   if (form === cardPrefix) {
-    const card = JSON.parse(reader.text()) as LinkCard;
+    const card = {
+      cardTitle: reader.text() || undefined,
+      cardDescription: reader.text() || undefined,
+      cardImageUrl: reader.text() || undefined,
+    };
     return Object.assign(readResolution(reader), { card });
   }
   if (form === forms.other) return JSON.parse(reader.text()) as LinkResolution;
