@@ -83,6 +83,8 @@ export async function loseAndRebuild(
         again: false,
         resumes: false,
         skipDamaged: false,
+        // The checkers compare with an earlier state of the clients' writes. The lives test what stays withdrawn.
+        exact: true,
         policy: {},
         nodes: founders.map(({ description }) => description),
         openVolumes: async () => {

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RocksKvEngine } from '../../../adapters/rocksdb/rocks-kv-engine.ts';
 import { livenessIntervalName, livenessProbeName, shardManifestName } from '../../../core/backup/backup-names.ts';
 import { namesIn } from '../../../engine/recovery/backup/testing/keys.ts';
+import { runFor } from '../../../engine/recovery/history/testing/two-histories.ts';
 import { backedUpCluster } from '../../../engine/recovery/restore/testing/backed-up-cluster.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
@@ -20,10 +21,13 @@ let clusterId: string;
 beforeAll(async () => {
   const source = await backedUpCluster();
   clusterId = source.clusterId;
-  for (const name of namesIn(source.backups)) {
-    const path = join(directory, 'backups', name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, defined(source.backups.get(name), name));
+  await runFor(source.chunks);
+  for (const [folder, bucket] of Object.entries({ backups: source.backups, 'source-objects': source.chunks.bucket })) {
+    for (const name of namesIn(bucket)) {
+      const path = join(directory, folder, name);
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, defined(bucket.get(name), name));
+    }
   }
 });
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -114,6 +118,14 @@ it.each([
     expect(await runCli([...argv, ...added], last)).toMatchObject({ exitCode: caller === 'script' ? 4 : 0 });
   },
 );
+
+it('a cluster that made backups is restored without backup.url only on request', async () => {
+  const unset = argvOf([`--from=file://${directory}/source-objects`, '--replace', '--dry-run']).filter(
+    (word) => !word.startsWith('--backup.url'),
+  );
+  expect(await runCli(unset)).toMatchObject({ exitCode: 1, err: expect.stringContaining('an empty --backup.url=') });
+  expect(await runCli([...unset, '--backup.url='])).toMatchObject({ exitCode: 0 });
+});
 
 it('in a pod, a leftover --again does not replace the cluster that it has created', async () => {
   const objects = join(directory, 'again-objects');

@@ -6,6 +6,7 @@ import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
 import type { RawValues } from '@shortlink/common/options.ts';
 import { options } from '../../../config/options.ts';
 import type { Config } from '../../../config/options.ts';
+import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';
 import { flagNames } from '../../../engine/recovery/restore/rebuild-context.ts';
 import type { SettingNames } from '../../../engine/recovery/restore/rebuild-context.ts';
 import { configFlag, readNodeFlags } from '../../node-process/node-config.ts';
@@ -110,6 +111,7 @@ export async function rebuildVolume(
   const request = {
     ...choice,
     discard: discardedClusters(flags.discard, io),
+    missingBackupFlag: flags.copy || hasBackupChoice(argv, config, io) ? undefined : '--backup.url',
     replaces,
     replacedNode: replaces ? volume.nodeId() : undefined,
     choosesStore: flags.from === '' && flags.at === undefined && !flags.adopt,
@@ -135,8 +137,12 @@ export async function rebuildVolume(
   printProblems(report, io);
   const warnings = warnOfRollback(choice, report, io);
   warnOfMissingProtections(config, isPod(io) ? 'in the ShortLinkCluster’s spec' : 'on all nodes', io);
-  const paragraphs = [
-    `${outcomeText(report, flags.copy)} on the volume of ${node.name}`,
+  const outcome = `${outcomeText(report, flags.copy)} on the volume of ${node.name}`;
+  io.out([outcome, ...details(report, warnings, oldData)].join('\n\n'));
+}
+
+function details(report: RebuildReport, warnings: readonly string[], oldData: string | undefined): readonly string[] {
+  return [
     contentsText(report),
     shardTable(report),
     ...supersededParagraphs(report),
@@ -145,7 +151,11 @@ export async function rebuildVolume(
       ? []
       : [`The previous data is in ${oldData}. Delete it once you have checked the links.`]),
   ];
-  io.out(paragraphs.join('\n\n'));
+}
+
+/** A ShortLinkCluster cannot say that it wants no backups, other than by omitting them. */
+function hasBackupChoice(argv: readonly string[], { backup }: Config, io: Io): boolean {
+  return isPod(io) || backup.url !== '' || argv.some((word) => word.startsWith('--backup.url'));
 }
 
 /** @throws CliError */

@@ -105,8 +105,9 @@ export const clusterRebuildCommand = command({
     const choice = rebuildChoice(values, values.from, first.config);
     const work = join(values.data, workDirectory);
     const nodes = planned.map(({ name, config }) => ({ config, dataDir: join(work, name) }));
-    const lacksBackupChoice = !values.copy && first.config.backup.url === '' && !settings.has('backup.url');
-    const request = { ...choice, nodes, resumes: false, policy: policyOf(planned, settings), lacksBackupChoice };
+    const hasBackupChoice = values.copy || first.config.backup.url !== '' || settings.has('backup.url');
+    const missingBackupFlag = hasBackupChoice ? undefined : '--set backup.url';
+    const request = { ...choice, nodes, resumes: false, policy: policyOf(planned, settings), missingBackupFlag };
     const { previewRestoreAt, rebuildClusterAt } = await import('../../../offline/cluster-rebuild.ts');
     if (values['dry-run']) {
       const summary = await runRebuild(io, async (output) => previewRestoreAt({ ...request, ...output }));

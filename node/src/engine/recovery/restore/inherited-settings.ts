@@ -13,7 +13,9 @@ import type { StateRows } from './state-rows.ts';
 const isWebhookList = isListOf(
   hasFields<{ id: string; paused?: string | undefined }>({ id: isText, paused: isOptional(isText) }),
 );
-const hasClusterId = hasFields<{ clusterId: string }>({ clusterId: isText });
+const hasLastBackup = hasFields<{ last: { clusterId: string } }>({
+  last: hasFields<{ clusterId: string }>({ clusterId: isText }),
+});
 /** The credential of audited requests while authentication is disabled. */
 const anonymous = 'anonymous';
 
@@ -37,10 +39,10 @@ export async function wasOpen(state: StateRows): Promise<boolean> {
   return hasAnonymous;
 }
 
-/** A restored cluster inherits its source's record, so the record counts only if this cluster wrote it. */
+/** A restored cluster inherits its source's record, so only a backup of this cluster counts. */
 export async function madeBackups(state: StateRows, clusterId: ClusterId): Promise<boolean> {
   for await (const value of valuesOf(state, 'backupState'))
-    if (readShape(value, hasClusterId)?.clusterId === clusterId) return true;
+    if (readShape(value, hasLastBackup)?.last.clusterId === clusterId) return true;
   return false;
 }
 

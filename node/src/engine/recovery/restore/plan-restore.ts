@@ -65,8 +65,8 @@ export interface SourceOptions {
   readonly historyMs?: number | undefined;
   /** Settings that override those of the old cluster. */
   readonly policy?: Partial<ClusterPolicy>;
-  /** True if the user has not said where the new cluster makes backups, which they must if the old one made any. */
-  readonly lacksBackupChoice?: boolean | undefined;
+  /** The flag that sets the new `backup.url`, if the user has not given it. It is required if the old cluster made backups. */
+  readonly missingBackupFlag?: string | undefined;
   /** True if the restore replaces a volume that still exists, and must stay usable if the restore fails. */
   readonly replaces?: boolean | undefined;
   /** The node to which that volume belongs, if that is known. Its cluster is superseded too. */

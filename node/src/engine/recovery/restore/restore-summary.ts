@@ -66,15 +66,15 @@ export async function previewRestore(context: RebuildContext, options: SourceOpt
 }
 
 /** @throws RebuildError if the restore would end the backups of a cluster, without the user's decision. */
-export async function assertBackupChoice(plan: RestorePlan, { lacksBackupChoice }: SourceOptions): Promise<void> {
-  if (lacksBackupChoice !== true) return;
-  const { context, stored, damaged } = plan;
+export async function assertBackupChoice(plan: RestorePlan, { missingBackupFlag: flag }: SourceOptions): Promise<void> {
+  if (flag === undefined) return;
+  const { context, stored, named, damaged } = plan;
   const { clusterId } = stored.map;
   const rows = rowsOfState(context, stored.shards, { copyTo: undefined, damaged });
-  if ((await unlessUnreadable(async () => madeBackups(rows, clusterId))) !== true) return;
+  if (named === undefined && (await unlessUnreadable(async () => madeBackups(rows, clusterId))) !== true) return;
   throw new RebuildError(
-    `cluster ${clusterId} made backups, but its options are not stored; continue them with --set backup.url=URL and ` +
-      'its other backup.* options, or end them with --set backup.url=',
+    `cluster ${clusterId} made backups, but its options are not stored; continue them with ${flag}=URL and its ` +
+      `other backup.* options, or end them with an empty ${flag}=`,
   );
 }
 

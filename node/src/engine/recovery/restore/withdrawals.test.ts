@@ -297,6 +297,20 @@ it('with reusable codes, a block reserves a later one', async () => {
   expect(await restored.run(restored.links.restore('menu', timeout))).toMatchObject({ url, disabled: false });
 });
 
+it('a link that was purged does not return from a cluster that an exact restore has given it back to', async () => {
+  const old = await start();
+  const objects = old.cluster.chunks.bucket;
+  await old.create('a');
+  await old.backUp('first');
+  await old.run(old.links.purge('a', timeout));
+  await old.settle();
+  const exact = await restore(old, old.backups, objects, { backup: 'first', takeOver: true, exact: true });
+  await exact.run(exact.links.update('a', { url: purgedUrl }, timeout));
+  await exact.settle();
+  const restored = await restore(exact, objects, objects, { cluster: exact.report.from, again: true });
+  await expect(restored.run(restored.links.restore('a', timeout))).rejects.toMatchObject({ kind: 'gone' });
+});
+
 it('a second restore keeps what the first restored cluster withdrew, and the keys that it never had', async () => {
   const old = await start();
   const objects = old.cluster.chunks.bucket;

@@ -83,9 +83,8 @@ function changeOf(comparison: LinkComparison, { id, values }: AlignedRow, purged
   const isPurged = newer.some((one) => hasPurged(one, restored));
   if (isPurged) purged.add(id);
   const removesLink = restored.row.kind === 'live' && !isExpired(restored.row.link, comparison.shardTimeMs);
-  const isReused = (isPurged || !removesLink) && last.row.kind === 'live' && !isSameLink(last, restored);
-  if (isReused && revisionOf(last.row) > revisionOf(restored.row))
-    return { ...reserved(comparison, placeOf, last), removesLink };
+  const isReused = last.row.kind === 'live' && last.row.link.createRevision > revisionOf(restored.row);
+  if (isReused && (isPurged || !removesLink)) return { ...reserved(comparison, placeOf, last), removesLink };
   if (isPurged) return { ...purge(comparison, placeOf, newer), removesLink };
   const same = newer.filter(
     (one) => one.link === undefined || restored.link === undefined || isSameLink(one, restored),
