@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns a profile from the identity provider into a user and a session.
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
@@ -50,12 +51,26 @@ export async function signIn(
     await inheritReports(stores, person, options);
     await deleteSessions(stores, person, options);
   }
+  const keepKnown = fallbackTo(stores, known, profile);
   // A known user is updated even without a role, so that their keys lose access too. Strangers leave no record.
-  const user = hasRole || isKnown ? await users.record(profile, options, person?.id) : undefined;
+  const user = hasRole || isKnown ? await users.record(profile, options, person?.id).catch(keepKnown) : undefined;
   if (user?.disabled === true) throw disabledAccount(name);
   if (user === undefined || !hasRole) throw noRole(profile, user && name);
-  if (role === 'admin') await users.dismissStandIns(options);
+  if (role === 'admin') await users.dismissStandIns(options).catch(keepKnown);
   return { user, ...(await sessions.create({ id: name, token: '', role, method: 'oidc', userAgent }, options)) };
+}
+
+/**
+ * A superseded cluster rejects the writes of a sign-in, but its administrators must be able to decide which cluster to keep.
+ * Returns a handler for such a rejection, which continues with the stored user if the profile withdraws nothing from them.
+ */
+function fallbackTo({ users }: UserStores, known: User | undefined, profile: Profile): (error: unknown) => User {
+  return (error) => {
+    if (known === undefined || !(error instanceof ServiceError) || error.kind !== 'overloaded') throw error;
+    const hasGroups = known.groups.every((group) => profile.groups.includes(group));
+    if (hasGroups && users.roleOf(known) === users.roleOf(profile)) return known;
+    throw error;
+  };
 }
 
 /** Returns the user who was invited at the verified address, unless another account has deactivated them. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what a person can still do after an operation has withdrawn some of their access. Every such operation reports
 // this result, which is computed from the stored state and so also covers probable duplicates.
+import { includesRole } from '@shortlink/common/included-roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { teamNameOf } from '@shortlink/common/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/user-ids.ts';
@@ -9,7 +10,7 @@ import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, isEnabled } from './directory.ts';
 import type { Belongings, PeopleStores } from './directory.ts';
 import { describePerson } from './people.ts';
-import { includesRole, readOwnGrant } from './role-limits.ts';
+import { readOwnGrant } from './role-limits.ts';
 import { isMember } from './teams.ts';
 import type { Team } from './teams.ts';
 import type { User } from './users.ts';

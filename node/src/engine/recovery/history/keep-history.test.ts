@@ -11,9 +11,12 @@ import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts
 import { createLink, deleteLink, kvDelete, kvPut } from '../../../core/statemachine/testing/commands.ts';
 import type { AdminRequest } from '../../../ports/admin.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
+import { servicesOver, userPolicy } from '../../../servers/testing/api-fixture.ts';
+import { signIn } from '../../../services/people/provider-sign-in.ts';
 import { getDocument, putDocument } from '../../cold/object-store/documents.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
+import { ReshardingCluster } from '../../resharding/testing/resharding-cluster.ts';
 import { keysOf, namesIn, putKey, restoreInto } from '../backup/testing/keys.ts';
 import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
 import {
@@ -249,6 +252,21 @@ it('a superseded cluster rejects writes, but serves reads and can be kept', asyn
   expect(await keep(chunks)).toMatchObject({ state: 'kept', backup: expect.any(String) });
   engine.member.problems.report('chunk', problemIf('Superseded', context.supersession.message));
   await putKey(chunks, 1, 'after');
+});
+
+it('an administrator can sign in to a superseded cluster, unless the provider has taken a group away', async () => {
+  const cluster = await ReshardingCluster.start(withBackupStore({ nodes: 1 }));
+  const { chunks, node } = cluster;
+  const services = servicesOver(cluster.dependencies);
+  const signInWith = async (subject: string, ...groups: string[]) =>
+    chunks.atRest(signIn(services, { issuer: userPolicy.issuer, subject, name: subject, groups }, Infinity));
+  await signInWith('ann', 'admins', 'staff');
+  node.engine.member.problems.report('chunk', problemIf('Superseded', 'it was superseded'));
+  const { token } = await signInWith('ann', 'admins', 'staff');
+  await chunks.atRest(services.sessions.load(token));
+  expect(services.sessions.verify(token)).toBeDefined();
+  await expect(signInWith('ann', 'admins')).rejects.toThrow('was superseded');
+  await expect(signInWith('bob', 'admins')).rejects.toThrow('was superseded');
 });
 
 it('of two running copies, only one uploads, until the other is kept', async () => {

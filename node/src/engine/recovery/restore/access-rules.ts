@@ -2,6 +2,7 @@
 // Decides what remains of a key, person, team or shared report, given its restored and its newer version. A rule returns
 // the restored version itself if nothing was withdrawn, and never gives more access than the newer version does.
 // The types name only the stored fields that the rules read. All other fields are preserved.
+import { includesRole } from '@shortlink/common/included-roles.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
@@ -70,19 +71,9 @@ export const isPerson = hasFields<Person>({
 export const isTeam = hasFields<Team>({ groups: isListOf(isText), members: isListOf(isText) });
 export const isReport = hasFields<Report>({ domain: isOptional(isText) });
 
-/** For each role, the other roles that permit nothing more. */
-const includedRoles: Readonly<Record<Role, readonly Role[]>> = {
-  viewer: [],
-  member: [],
-  contributor: ['viewer', 'member'],
-  editor: ['viewer', 'member', 'contributor'],
-  auditor: ['viewer'],
-  admin: roles,
-};
-
 /** Undoes a promotion, and keeps any other change. */
 function remainingRole(restored: Role, newer: Role): Role {
-  return includedRoles[newer].includes(restored) ? restored : newer;
+  return includesRole(newer, restored) ? restored : newer;
 }
 
 export function remainingKey(restored: Key, newer: Key): Key {

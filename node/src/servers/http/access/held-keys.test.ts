@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { includesRole } from '@shortlink/common/included-roles.ts';
 import { roles } from '@shortlink/common/roles.ts';
 import { describe, expect, test, vi } from 'vitest';
-import { includesRole } from '../../../services/people/role-limits.ts';
 import { dayMs, email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
 
 const link = { body: { url: 'https://example.com/', code: 'sale' } };
