@@ -32,6 +32,7 @@ import { linkAttributesFile } from './link-attributes.ts';
 import { metricsPage, operatorMetricsPage } from './metrics-page.ts';
 import { nodeOptionsFile } from './node-options.ts';
 import { nodeRules } from './node-rules.ts';
+import { offensiveWordsFile } from './offensive-words.ts';
 import { openApiFile } from './openapi-file.ts';
 import { operatorPage } from './operator-page.ts';
 
@@ -58,6 +59,7 @@ const outputs: readonly Generated[] = [
   ...apiClientFiles(),
   booleanOptionsFile(),
   linkAttributesFile(),
+  offensiveWordsFile(root),
   ...['ab-tests', 'domains', 'link-aliases', 'link-status', 'short-urls', 'url-template', 'user-ids'].map((name) =>
     clientCopy(root, name),
   ),

@@ -11,6 +11,7 @@ import type { Alphabet } from '../../core/statemachine/codes/code-space.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import { alphabetsOf } from '../links/fields/code-alphabets.ts';
 import { exclusiveOption, hasWantedPlace } from '../links/reuse/link-identity.ts';
+import { stepsOf } from '../links/reuse/offensive-steps.ts';
 import type { CreateContext } from '../links/write/new-links.ts';
 import type { Holder } from '../shared/code-holders.ts';
 import { differencesOf, isForeign, planExisting, restrictions } from './compare-row.ts';
@@ -203,7 +204,8 @@ export class RowPlanner {
   #mayBeForged(row: LiveRow, { code, link }: UsedCode): boolean {
     const owners = ownersOf(row, this.#options);
     if (!isExclusive(row) || link === undefined || owners.includes(link.creatorId)) return false;
-    return owners.some((owner) => [...contentCodes(this.#context, row, owner, { alphabet: 'full' })].includes(code));
+    const unkeyed = owners.flatMap((owner) => [...contentCodes(this.#context, row, owner, { alphabet: 'full' })]);
+    return [...stepsOf(this.#context, unkeyed)].some((step) => step.code === code);
   }
 
   #create(row: Candidate, code: string, note?: string): Plan {
@@ -223,10 +225,10 @@ export class RowPlanner {
 
   #probe(codes: Iterable<string>): Probed {
     const used: UsedCode[] = [];
-    for (const code of codes) {
+    for (const { code, isSkipped = false } of stepsOf(this.#context, codes)) {
       const one = this.#at(code);
-      if (one === undefined) return { used, unused: code };
-      used.push(one);
+      if (one !== undefined) used.push(one);
+      else if (!isSkipped) return { used, unused: code };
     }
     return { used, unused: undefined };
   }

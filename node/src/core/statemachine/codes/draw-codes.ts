@@ -8,6 +8,7 @@ import type { ShardState } from '../state/shard-state.ts';
 import type { StateReader } from '../state/state-reader.ts';
 import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from './code-space.ts';
 import type { CodeRange, CodeSpace, RandomBytes } from './code-space.ts';
+import { isOffensive } from './offensive-codes.ts';
 
 export interface DrawContext {
   readonly reader: StateReader;
@@ -23,6 +24,8 @@ export interface DrawContext {
 export interface Draw {
   readonly length: number;
   readonly domain?: string | undefined;
+  /** No link will have the code, so it may be offensive. */
+  readonly isDeclined?: true;
   code: string | undefined;
 }
 
@@ -38,7 +41,7 @@ export const codeDrawsMax = 48;
 const sparseFactor = 1024;
 
 /**
- * Generates codes for new links. Each draw gets a code that is not in `used`, and the code is added to `used`. The code
+ * Generates codes for new links. Each draw gets an inoffensive code that is not in `used`, and it is added to `used`. It
  * is free in the applied state with a probability above 99.9%, and is checked again when the command is applied. A draw
  * gets no code if the shard's range has no codes of that length, or if every attempt collided.
  */
@@ -51,11 +54,12 @@ export function drawCodes(draws: readonly Draw[], used: Set<string>, context: Dr
     for (const draw of open) {
       const space = spaceOf(draw.length, spaces, context);
       if (space.count === 0n) continue;
-      const code = joinCode(drawCode(space, context.random), draw.domain);
+      const path = drawCode(space, context.random);
+      const code = joinCode(path, draw.domain);
       draw.code = code;
       // Appending the domain can move a shard's last code into the next shard's range.
       const isOutside = draw.domain !== undefined && !inRange(context.shardRange, utf8(code));
-      if (isOutside || used.has(code)) again.push(draw);
+      if (isOutside || (isOffensive(path) && draw.isDeclined !== true) || used.has(code)) again.push(draw);
       else if (!isSparse(space, context)) doubtful.push(draw);
       used.add(code);
     }

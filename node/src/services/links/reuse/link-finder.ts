@@ -23,6 +23,8 @@ import { alphabetsOf } from '../fields/code-alphabets.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 import { derivedCode, isReusable } from './link-identity.ts';
 import type { WantedLink } from './link-identity.ts';
+import { stepsOf } from './offensive-steps.ts';
+import type { Step } from './offensive-steps.ts';
 
 export interface FinderDependencies extends ServiceDependencies {
   /** Without it, only links with derived codes are found. */
@@ -35,12 +37,11 @@ export type Finding =
   | { readonly kind: 'exhausted' }
   | { readonly kind: 'failed'; readonly error: ServiceError };
 
-/** Returns the code to probe at a position, or undefined after the last one. */
-type Sequence = (wanted: WantedLink, position: number) => string | undefined;
+/** Returns the codes to probe, in order. */
+type Sequence = (wanted: WantedLink) => Iterator<Step>;
 
-interface Probe {
+interface Probe extends Step {
   readonly wanted: WantedLink;
-  readonly code: string;
 }
 
 export const derivedCodesMax = 8;
@@ -125,18 +126,20 @@ export class LinkFinder {
   }
 
   #sequence(key: Uint8Array, alphabet: Alphabet): Sequence {
-    return (wanted, position) => {
-      if (wanted.code !== undefined) return position === 0 ? wanted.code : undefined;
-      if (position === derivedCodesMax) return undefined;
-      const { codeLength = this.#policy.codeLength } = wanted;
-      return derivedCode(this.#dependencies.sha256, key, { ...wanted, codeLength, alphabet }, position);
-    };
+    const dependencies = this.#dependencies;
+    const defaultLength = this.#policy.codeLength;
+    function* derivedCodes({ codeLength = defaultLength, ...wanted }: WantedLink): Generator<string> {
+      for (let position = 0; position < derivedCodesMax; position++)
+        yield derivedCode(dependencies.sha256, key, { ...wanted, codeLength, alphabet }, position);
+    }
+    return (wanted) =>
+      wanted.code === undefined ? stepsOf(dependencies, derivedCodes(wanted)) : [{ code: wanted.code }].values();
   }
 
   /** Returns the links that were found before the deadline or the first failure. */
   async #search(all: readonly WantedLink[], options: CallOptions): Promise<ReadonlyMap<WantedLink, Finding>> {
     const lists = await this.similarCodes(all, { disabled: false }, options);
-    const sequence: Sequence = (wanted, position) => lists[all.indexOf(wanted)]?.[position];
+    const sequence: Sequence = (wanted) => (lists[all.indexOf(wanted)] ?? []).map((code) => ({ code })).values();
     const findings = await this.#probe(all, sequence, shortened(this.#dependencies.clock, options, { share: 0.5 }));
     return new Map([...findings].filter(([, { kind }]) => kind === 'found'));
   }
@@ -148,13 +151,15 @@ export class LinkFinder {
     options: CallOptions,
   ): Promise<ReadonlyMap<WantedLink, Finding>> {
     const findings = new Map<WantedLink, Finding>();
-    for (let position = 0, open = all; open.length > 0; position++) {
-      const probes = open.flatMap((wanted) => {
-        const code = sequence(wanted, position);
-        return code === undefined ? [] : [{ wanted, code }];
-      });
+    const open = new Map(all.map((wanted) => [wanted, sequence(wanted)]));
+    while (open.size > 0) {
+      const probes: Probe[] = [];
+      for (const [wanted, steps] of open) {
+        const step = findings.has(wanted) ? undefined : steps.next();
+        if (step === undefined || step.done === true) open.delete(wanted);
+        else probes.push({ wanted, ...step.value });
+      }
       await this.#read(probes, findings, options);
-      open = probes.map(({ wanted }) => wanted).filter((wanted) => !findings.has(wanted));
     }
     return findings;
   }
@@ -168,9 +173,9 @@ export class LinkFinder {
         const operations = some.map(({ code }) => ({ type: 'link', code }) as const);
         try {
           const results = await shards.read(shard, operations, linearizable(options));
-          for (const [i, { wanted, code }] of some.entries()) {
+          for (const [i, { wanted, code, isSkipped = false }] of some.entries()) {
             const result = defined(results[i], 'result of a read');
-            if (result.kind === 'notFound') into.set(wanted, { kind: 'unused', code });
+            if (result.kind === 'notFound' && !isSkipped) into.set(wanted, { kind: 'unused', code });
             if (result.kind === 'link' && isReusable(result.link, wanted))
               into.set(wanted, { kind: 'found', link: result.link });
           }

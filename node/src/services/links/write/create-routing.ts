@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps creates away from shards that lack unambiguous codes, such as the range from `0` to `2`.
+// Keeps creates away from shards that lack unambiguous codes, such as the range from `0` to `2`, and from those
+// whose codes may all be offensive, such as a range of the codes that start with `ass`.
 //
 // The deduplication key of a create selects its shard. A key that the node generated is simply replaced. A client's key
 // must still reach its shard, which may have the result of an earlier attempt. That create is therefore *declined*: the
@@ -8,7 +9,9 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { shardOf } from '../../../core/cluster/cluster-map.ts';
+import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { lacksUnambiguousCodes } from '../../../core/statemachine/codes/code-space.ts';
+import { isOffensive } from '../../../core/statemachine/codes/offensive-codes.ts';
 import { routingPoint } from '../../../core/statemachine/codes/routing-point.ts';
 import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
 import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
@@ -46,9 +49,20 @@ export function rerouted(context: CreateContext, previous: CreateLink): CreateLi
 }
 
 function isMisrouted({ shards, policy }: CreateContext, { dedup, codeLength }: Create): boolean {
-  if (policy.unambiguousCodes !== true) return false;
-  const shard = shardOf(currentMap(shards), routingPoint(dedup.key, codeLength));
-  return lacksUnambiguousCodes(defined(shard, 'shard of a create'), codeLength);
+  const map = currentMap(shards);
+  if (policy.unambiguousCodes !== true && !hasOffensiveBoundary(map)) return false;
+  const point = routingPoint(dedup.key, codeLength);
+  const shard = defined(shardOf(map, point), 'shard of a create');
+  if (isOffensive(String.fromCharCode(...shard.start)) && isOffensive(fromUtf8(point))) return true;
+  return policy.unambiguousCodes === true && lacksUnambiguousCodes(shard, codeLength);
+}
+
+const offensiveBoundaries = new WeakMap<ClusterMap['shards'], boolean>();
+
+function hasOffensiveBoundary({ shards }: ClusterMap): boolean {
+  const has = offensiveBoundaries.get(shards) ?? shards.some(({ start }) => isOffensive(String.fromCharCode(...start)));
+  offensiveBoundaries.set(shards, has);
+  return has;
 }
 
 /** The result must not depend on the cluster map or on options, which can change before a retry. */

@@ -9,6 +9,7 @@ import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import { shardOf } from '../../../core/cluster/cluster-map.ts';
 import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from '../../../core/statemachine/codes/code-space.ts';
 import { codeDrawsMax } from '../../../core/statemachine/codes/draw-codes.ts';
+import { isOffensive } from '../../../core/statemachine/codes/offensive-codes.ts';
 import { routingPoint } from '../../../core/statemachine/codes/routing-point.ts';
 import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
@@ -59,9 +60,10 @@ export function drawnCode(
   const alphabet = lacksUnambiguousCodes(shard, codeLength) ? 'full' : alphabetsOf(policy)[0];
   const space = codeSpace(shard, codeLength, alphabet);
   for (let draw = 0; draw < codeDrawsMax; draw++) {
-    const code = joinCode(drawCode(space, random), domain);
+    const path = drawCode(space, random);
+    const code = joinCode(path, domain);
     // Appending the domain can move a shard's last code into the next shard's range.
-    if (inRange(shard, utf8(code))) return code;
+    if (inRange(shard, utf8(code)) && !isOffensive(path)) return code;
   }
   return undefined;
 }

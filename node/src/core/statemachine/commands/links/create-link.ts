@@ -69,8 +69,8 @@ const coldCheck: ColdCheckSpec<CreateLink> = {
 
 const codes: CodesSpec<CreateLink> = {
   areDrawn: ({ code }) => code !== undefined,
-  missing({ code, codeLength, domain }, used) {
-    if (code === undefined) return [{ length: codeLength, domain, code }];
+  missing({ code, codeLength, domain, declined }, used) {
+    if (code === undefined) return [{ length: codeLength, domain, code, ...(declined && { isDeclined: true }) }];
     used.add(code);
     return [];
   },
