@@ -51,6 +51,10 @@ const errorHeaders: Readonly<Record<number, object>> = {
   503: { headers: { ...requestId, ...retryAfter } },
 };
 
+/** OpenAPI Generator writes one file for each tag, and that of a webhook would replace that of the operations. */
+const receiverTag = { name: 'receivers', description: 'The requests that nodes send to the receiver of a webhook.' };
+
+/** Returns the exact description of this release. `portableDocument` turns it into the published one. */
 export function openApiDocument(operations: Operations) {
   const schemas: Components = {};
   const paths: Record<string, Record<string, unknown>> = {};
@@ -69,7 +73,7 @@ export function openApiDocument(operations: Operations) {
     },
     // Relative to the document, so that it also holds under a proxy's path prefix.
     servers: [{ url: '.' }],
-    tags: Object.entries(tags).map(([name, text]) => ({ name, description: text })),
+    tags: [...Object.entries(tags).map(([name, text]) => ({ name, description: text })), receiverTag],
     paths,
     webhooks: Object.fromEntries(webhooks.map((webhook) => [webhook.id, { post: webhookObject(webhook, schemas) }])),
     components: { schemas, headers: sharedHeaders, securitySchemes },
@@ -79,7 +83,7 @@ export function openApiDocument(operations: Operations) {
 function webhookObject({ id, headers, body, ...texts }: OutgoingRequest, components: Components): object {
   return {
     operationId: id,
-    tags: ['webhooks'],
+    tags: [receiverTag.name],
     ...texts,
     parameters: Object.entries(headers).map(([name, description]) => ({
       name,

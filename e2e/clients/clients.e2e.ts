@@ -153,6 +153,17 @@ describe.for(languages)('a generated $language client', ({ language, isAvailable
   });
 });
 
+test.skipIf(!hasPython)('a generated Python client reads a value of a later release', async () => {
+  const [link] = (await api.searchLinks({ q: 'menü' })).links;
+  const program = [
+    'import json, sys',
+    'from shortlink_client.models import FoundLink',
+    'print(FoundLink.from_dict(json.load(sys.stdin)).status)',
+  ];
+  const input = JSON.stringify({ ...link, status: 'archived' });
+  expect(await run({ ...example('python', ''), args: ['-c', program.join('\n')] }, { input })).toBe('archived\n');
+});
+
 test.skipIf(!hasPython)('a generated Python client creates a link and reads an error over gRPC', async () => {
   expect(await run(example('python', 'grpc_links'))).toBe('https://example.com/grpc\nNOT_FOUND notFound\n');
 });

@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { goGenerator } from '../../tools/ci/client-tools.ts';
+import { goGenerator, openApiGeneratorVersion } from '../../tools/ci/client-tools.ts';
 import { root } from '../harness/program.ts';
 import { generatorArguments } from './testing/generated-clients.ts';
 
@@ -21,6 +21,10 @@ test.each([
 });
 
 test('the guide shows the tested commands of the generators', () => {
-  for (const text of [...Object.values(generatorArguments), `${goGenerator.module}@${goGenerator.version}`])
+  for (const text of [
+    ...Object.values(generatorArguments),
+    `${goGenerator.module}@${goGenerator.version}`,
+    openApiGeneratorVersion,
+  ])
     expect(guide).toContain(text);
 });

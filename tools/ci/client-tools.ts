@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Installs the client generators and JavaScript runtimes that e2e/clients uses. As a program, it installs all of them.
+// Installs the client generators and JavaScript runtimes that e2e/clients uses. As a program, it installs those of
+// the integration tier.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installGoProgram, installNpmPackages, installPythonPackages } from './tool-cache.ts';
+import { installGoProgram, installMavenProgram, installNpmPackages, installPythonPackages } from './tool-cache.ts';
 
 export const goGenerator = { module: 'github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen', version: 'v2.9.0' };
+
+export const openApiGeneratorVersion = '7.27.0';
 
 const { platform, arch } = process;
 /** The packages `bun` and `deno` would select these with an installation script. */
@@ -15,10 +18,16 @@ const runtimes = {
 };
 
 export const hasGo = spawnSync('go', ['version']).status === 0;
+export const hasMaven = spawnSync('sh', ['-c', 'command -v mvn']).status === 0;
 export const hasPython = spawnSync('python3', ['-m', 'pip', '--version']).status === 0;
 
 export async function installGoGenerator(): Promise<string> {
   return installGoProgram(`clients/oapi-codegen-${goGenerator.version}`, goGenerator.module, goGenerator.version);
+}
+
+export async function installOpenApiGenerator(): Promise<string> {
+  const artifact = `org.openapitools:openapi-generator-cli:${openApiGeneratorVersion}`;
+  return installMavenProgram(`clients/openapi-generator-${openApiGeneratorVersion}.jar`, artifact);
 }
 
 /** Installs the requirements of the guide's examples, which include the generators. */

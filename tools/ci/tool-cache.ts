@@ -49,6 +49,15 @@ export async function installNpmPackages(name: string, packages: readonly string
   );
 }
 
+/** Returns the path of an executable JAR file. `artifact` is `GROUP:NAME:VERSION`. */
+export async function installMavenProgram(name: string, artifact: string): Promise<string> {
+  return installOnce(name, async (path) => {
+    const cwd = dirname(path);
+    await run('mvn', ['-B', '-q', 'dependency:copy', `-Dartifact=${artifact}`, `-DoutputDirectory=${cwd}`], { cwd });
+    renameSync(join(cwd, `${artifact.split(':').slice(1).join('-')}.jar`), path);
+  });
+}
+
 /** Returns the value for PYTHONPATH. Its `bin` directory has the packages' programs. */
 export async function installPythonPackages(name: string, packages: readonly string[]): Promise<string> {
   return installOnce(name, async (path) =>

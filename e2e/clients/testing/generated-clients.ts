@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Generates the Go and Python clients in a temporary directory, beside copies of the programs that use them.
+// Generates the Go, Python and Java clients in a temporary directory, beside copies of the programs that use them.
 import { execFile } from 'node:child_process';
-import { cpSync, globSync, mkdirSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
-import { installGoGenerator, installPythonTools } from '../../../tools/ci/client-tools.ts';
+import { installGoGenerator, installOpenApiGenerator, installPythonTools } from '../../../tools/ci/client-tools.ts';
 import { goEnvironment } from '../../../tools/ci/tool-cache.ts';
 import { root } from '../../harness/program.ts';
 
@@ -21,6 +21,7 @@ export type Programs = (name: string) => Command;
 export const generatorArguments = {
   go: '-generate types,client -package shortlink -o shortlink/client.go openapi.json',
   python: 'generate --path openapi.json',
+  java: 'generate -i openapi.json -g java -o shortlink-client',
   grpc: '-m grpc_tools.protoc -I proto --python_out=. --grpc_python_out=.',
 };
 
@@ -57,6 +58,34 @@ export async function generatePython(cwd: string): Promise<Programs> {
   await run({ file: 'openapi-python-client', args: generatorArguments.python.split(' '), env }, { cwd });
   await run({ file: 'python3', args: [...generatorArguments.grpc.split(' '), ...protos], env }, { cwd });
   return (name) => ({ file: 'python3', args: [join(cwd, `${name}.py`)], env });
+}
+
+/** Generates the client with the generator's defaults, and compiles all of it. */
+export async function generateJava(cwd: string): Promise<Programs> {
+  copySources('java', cwd);
+  cpSync(join(import.meta.dirname, 'programs/Checks.java'), join(cwd, 'Checks.java'));
+  const generator = await installOpenApiGenerator();
+  // These programs end before the optimizing compiler pays off.
+  const env = { JDK_JAVA_OPTIONS: '-XX:TieredStopAtLevel=1' };
+  const generate = ['-Dlog.level=error', '-jar', generator, ...generatorArguments.java.split(' ')];
+  await run({ file: 'java', args: generate, env }, { cwd });
+  const resolve = ['-B', '-q', '-f', 'shortlink-client', 'dependency:build-classpath', '-Dmdep.outputFile=classpath'];
+  await run({ file: 'mvn', args: resolve, env }, { cwd });
+  const classPath = [cwd, readFileSync(join(cwd, 'shortlink-client/classpath'), 'utf8')].join(delimiter);
+  writeFileSync(join(cwd, 'sources'), globSync(['*.java', 'shortlink-client/src/main/**/*.java'], { cwd }).join('\n'));
+  const compile = [
+    '-J-XX:TieredStopAtLevel=1',
+    '-nowarn',
+    '-encoding',
+    'UTF-8',
+    '-cp',
+    classPath,
+    '-d',
+    '.',
+    '@sources',
+  ];
+  await run({ file: 'javac', args: compile }, { cwd });
+  return (name) => ({ file: 'java', args: ['-cp', classPath, name], env });
 }
 
 function copySources(language: string, directory: string): void {

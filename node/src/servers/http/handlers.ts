@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects every operation to its handler. An operation without a handler is a type error.
 import { openApiDocument } from '@shortlink/api/openapi.ts';
+import { portableDocument } from '@shortlink/api/portable-schemas.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import type { Backups } from '../../ports/backups.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -189,6 +190,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     subscribeToRooms: redirectToLive,
     publishToRoom: redirectToLive,
     listRoomMembers: redirectToLive,
-    getDescription: async () => (document ??= new JsonText(JSON.stringify(openApiDocument(operations)))),
+    getDescription: async () =>
+      (document ??= new JsonText(JSON.stringify(portableDocument(openApiDocument(operations))))),
   };
 }

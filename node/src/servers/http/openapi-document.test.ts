@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { openApiDocument } from '@shortlink/api/openapi.ts';
+import { portableDocument } from '@shortlink/api/portable-schemas.ts';
 import { operations as definitions } from '@shortlink/api/resources/all.ts';
 import { describe, expect, test } from 'vitest';
 import { asArray, asObject } from '../testing/json-schema.ts';
 import { operationsIn } from '../testing/operations.ts';
 
-const document = asObject(openApiDocument(definitions));
+const document = asObject(portableDocument(openApiDocument(definitions)));
 const operations = () => operationsIn(document);
 
 function components(): Readonly<Record<string, unknown>> {
@@ -55,6 +56,37 @@ describe('the OpenAPI document', () => {
     );
     expect(nullable.map(({ name }) => name)).toContain('password');
     expect(nullable.filter(({ field }) => field['x-omitempty'] !== true)).toEqual([]);
+  });
+
+  test('lets responses and webhooks gain values and fields, but lists the values of requests', () => {
+    const reachable = (value: unknown): ReturnType<typeof objectsIn> =>
+      objectsIn(value).flatMap((one) => {
+        const name = typeof one['$ref'] === 'string' ? one['$ref'].replace('#/components/schemas/', '') : '';
+        return [one, ...reachable(components()[name])];
+      });
+    const read = reachable([...operations().map(({ operation }) => operation['responses']), document['webhooks']]);
+    expect(read.filter((schema) => 'enum' in schema)).toEqual([]);
+    expect(read.filter((one) => one['properties'] && one['type'] && one['additionalProperties'] !== true)).toEqual([]);
+    expect(components()['FoundLink']).toHaveProperty(
+      'properties.status.description',
+      expect.stringContaining('expired'),
+    );
+    expect(components()['NewApiKey']).toHaveProperty('properties.role.enum');
+  });
+
+  test('avoids what breaks the Java and C# clients of OpenAPI Generator', () => {
+    const all = objectsIn(document);
+    const integers = all.filter((one) => [one['type']].flat().includes('integer') && !('const' in one));
+    const unbounded = integers.filter(({ maximum }) => !(Number(maximum) < 2 ** 31));
+    // Generators do not parse the header Retry-After.
+    expect(unbounded.filter(({ format }) => format !== 'int64')).toEqual([{ type: 'integer' }]);
+    expect(all.filter((one) => one['format'] === 'uri' || typeof one['const'] === 'boolean')).toEqual([]);
+    expect(components()['WebhookChanges']).toHaveProperty(['properties', 'types', 'x-nullable'], true);
+    expect(all.filter((one) => 'Set-Cookie' in one || 'Stream' in one)).toEqual([]);
+    expect(all.flatMap(({ anyOf }) => asArray(anyOf)).filter((one) => 'enum' in asObject(one))).toEqual([]);
+    const tags = operations().flatMap(({ operation }) => operation['tags']);
+    for (const { post } of Object.values(asObject(document['webhooks'])).map(asObject))
+      expect(tags).not.toContain(asArray(asObject(post)['tags'])[0]);
   });
 
   test('has no default in the body of a PATCH, because generated clients would send it', () => {

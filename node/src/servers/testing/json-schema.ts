@@ -8,8 +8,16 @@ type JsonObject = Readonly<Record<string, unknown>>;
 
 /** Returns a function that lists how a value violates a schema. Undocumented fields count as violations. */
 export function newSchemaChecker(components: JsonObject): (schema: unknown, value: unknown) => string[] {
-  const formats = { uri: (text: string) => URL.canParse(text), 'date-time': /^\d{4}-\d\d-\d\dT[\d:.]+Z$/ };
-  const ajv = new Ajv2020({ formats, strictTypes: false, keywords: ['x-omitempty'] });
+  const formats = {
+    int64: true as const,
+    uri: (text: string) => URL.canParse(text),
+    'date-time': /^\d{4}-\d\d-\d\dT[\d:.]+Z$/,
+  };
+  const ajv = new Ajv2020({
+    formats,
+    strictTypes: false,
+    keywords: ['x-omitempty', 'x-go-type', 'x-go-name', 'x-nullable'],
+  });
   for (const [name, schema] of Object.entries(components))
     ajv.addSchema(name === 'Document' ? asObject(schema) : closed(schema), name);
   const compiled = new Map<unknown, ValidateFunction>();
@@ -23,6 +31,7 @@ export function newSchemaChecker(components: JsonObject): (schema: unknown, valu
 function closed(schema: unknown): JsonObject {
   const text = JSON.stringify(schema)
     .replaceAll('#/components/schemas/', '')
+    .replaceAll('"additionalProperties":true', '"additionalProperties":false')
     .replaceAll('"properties":{', '"additionalProperties":false,$&');
   return asObject(JSON.parse(text));
 }
