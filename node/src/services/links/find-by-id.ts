@@ -3,14 +3,14 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { attributeProblem } from '@shortlink/common/link-attributes.ts';
-import type { CallOptions } from '../../../ports/shards.ts';
-import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
-import { currentMap } from '../../shared/find-shard.ts';
-import { areAliasesRecorded } from '../aliases/alias-scan.ts';
-import { anonymousCreatorId, checkCreatorId } from '../fields/link-fields.ts';
-import type { OwnerRestriction } from '../fields/link-fields.ts';
-import { useIdRecords } from './id-records.ts';
-import type { IdRecord, KeptLink, OwnedId } from './id-records.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { currentMap } from '../shared/find-shard.ts';
+import { areAliasesRecorded } from './aliases/alias-scan.ts';
+import { useIdRecords } from './external-ids/id-records.ts';
+import type { IdRecord, KeptLink, OwnedId } from './external-ids/id-records.ts';
+import { anonymousCreatorId, checkCreatorId } from './fields/link-fields.ts';
+import type { OwnerRestriction } from './fields/link-fields.ts';
 
 export interface IdQuery {
   readonly externalId: string;

@@ -4,23 +4,24 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { linkStatuses } from '@shortlink/common/link-status.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
-import { remainingMs } from '../../../ports/deadline.ts';
-import type { CallOptions } from '../../../ports/shards.ts';
-import type { SearchService } from '../../search/search.ts';
-import { linearizable } from '../../shared/dependencies.ts';
-import type { WriteOptions } from '../../shared/dependencies.ts';
-import { asServiceError } from '../../shared/result-errors.ts';
-import { aliasWarnings } from '../aliases/affected-aliases.ts';
-import { readIdRecord, requireRecordedIds } from '../external-ids/find-by-id.ts';
-import { anonymousCreatorId, checkCreatorId } from '../fields/link-fields.ts';
-import { tagFilter } from '../fields/link-filters.ts';
-import { listAcrossShards } from '../link-pages.ts';
-import type { CreateContext } from '../write/new-links.ts';
-import { checkWriter } from '../write/write-rules.ts';
-import { purgeLink, remainingCopies } from './purge-link.ts';
-import type { Purged } from './purge-link.ts';
-import { listTrash } from './trash.ts';
+import type { Link } from '../../core/statemachine/rows/link.ts';
+import { remainingMs } from '../../ports/deadline.ts';
+import type { LinkFilter } from '../../ports/search-index.ts';
+import type { CallOptions } from '../../ports/shards.ts';
+import { linearizable } from '../shared/dependencies.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+import { asServiceError } from '../shared/result-errors.ts';
+import { aliasWarnings } from './aliases/affected-aliases.ts';
+import type { AliasDependencies } from './aliases/affected-aliases.ts';
+import { anonymousCreatorId, checkCreatorId } from './fields/link-fields.ts';
+import { tagFilter } from './fields/link-filters.ts';
+import { readIdRecord, requireRecordedIds } from './find-by-id.ts';
+import { listAcrossShards } from './link-pages.ts';
+import { purgeLink, remainingCopies } from './retention/purge-link.ts';
+import type { Purged } from './retention/purge-link.ts';
+import { listTrash } from './retention/trash.ts';
+import type { CreateContext } from './write/new-links.ts';
+import { checkWriter } from './write/write-rules.ts';
 
 export interface PurgeQuery {
   readonly externalId?: string | undefined;
@@ -41,11 +42,20 @@ export interface PurgedLinks extends Purged {
   readonly nextCursor: string | undefined;
 }
 
+/** The part of the search service that selects by tag. */
 export interface TagSearch {
-  readonly search?: Partial<Pick<SearchService, 'links'>> | undefined;
+  readonly search?: { readonly links?: (query: TagQuery, options: CallOptions) => Promise<TagPage> } | undefined;
 }
 
-type PurgeContext = CreateContext & TagSearch;
+type TagQuery = LinkFilter & { readonly limit: number; readonly cursor: string | undefined };
+
+interface TagPage {
+  readonly links: readonly Link[];
+  readonly nextCursor: string | undefined;
+  readonly complete: boolean;
+}
+
+type PurgeContext = CreateContext & AliasDependencies & TagSearch;
 
 interface Selection {
   readonly matches: (link: Link) => boolean;
