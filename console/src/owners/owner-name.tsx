@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
-import { useOwnerNames, userNames } from './owner-names.ts';
-
-const shortIdLength = 'user:'.length + 8;
+import { shortIdOf, useOwnerNames, userNames } from './owner-names.ts';
 
 /** Shows the owner of a link by name. */
 export function OwnerName({ id }: { readonly id: string }): VNode {
@@ -18,8 +16,8 @@ export function ActorName({ id }: { readonly id: string }): VNode {
   const hasNamesake = [...userNames.value].some(([otherId, other]) => other === name && otherId !== id);
   return (
     <span title={id}>
-      <bdi>{name === id ? 'Deleted person' : name}</bdi>
-      {hasNamesake && <span class="muted"> ({id.slice(0, shortIdLength)})</span>}
+      <bdi>{name}</bdi>
+      {hasNamesake && <span class="muted"> ({shortIdOf(id)})</span>}
     </span>
   );
 }

@@ -26,8 +26,19 @@ export function useOwnerNames(): (creatorId: string) => string {
     if (!/^user:[0-9a-f]{24}$/.test(creatorId)) return creatorId;
     if (!requested.has(creatorId) && queue.push(creatorId) === 1) queueMicrotask(() => void fetchNames());
     requested.add(creatorId);
-    return names.get(creatorId) ?? '…';
+    const name = names.get(creatorId) ?? '…';
+    return name === creatorId ? `Deleted person (${shortIdOf(creatorId)})` : name;
   };
+}
+
+/** Enough of `user:ID` to tell namesakes and deleted people apart. */
+export function shortIdOf(creatorId: string): string {
+  return creatorId.slice('user:'.length).slice(0, 8);
+}
+
+/** Replaces the IDs in a message of the node with names, or removes those that follow a name in parentheses. */
+export function withNames(message: string, nameOf: (creatorId: string) => string): string {
+  return message.replaceAll(/ \(user:[0-9a-f]{24}\)/g, '').replaceAll(/\buser:[0-9a-f]{24}\b/g, (id) => nameOf(id));
 }
 
 async function fetchNames(): Promise<void> {

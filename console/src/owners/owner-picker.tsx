@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { Field } from '../ui/field.tsx';
 import { Select } from '../ui/select.tsx';
+import { Notice } from '../ui/states.tsx';
 import type { Owner } from './use-owners.ts';
 
 interface OwnerPickerProps {
@@ -34,6 +35,11 @@ export function OwnerPicker(props: OwnerPickerProps): VNode {
   return (
     <>
       <Select label={label} options={options} value={isOther ? null : value} onChange={choose} />
+      {owners.some((owner) => owner.value === value && owner.lacksAccess) && (
+        <Notice tone="warn">
+          This person cannot sign in, so only editors and administrators can manage their links.
+        </Notice>
+      )}
       {isOther && <Field label={`${label}: creator ID`} value={value} onChange={onChange} />}
     </>
   );

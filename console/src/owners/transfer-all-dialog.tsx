@@ -9,6 +9,7 @@ import { setJob } from '../jobs/jobs.ts';
 import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
 import { api, hasStatus } from '../state/api.ts';
 import { plural } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
 import { Checkbox } from '../ui/checkbox.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Notice } from '../ui/states.tsx';
@@ -74,6 +75,22 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
       )}
       <small role="status">{done > 0 && `Transferred ${plural(done, 'link')}`}</small>
     </Dialog>
+  );
+}
+
+/** Says how many links an owner who is about to be deleted still has. */
+export function TransferOffer({ from, onAccept }: { readonly from: string; readonly onAccept: () => void }): VNode {
+  const preview = usePreview(async (signal) => previewOwners(api, await creatorIdsOf(from), signal));
+  return (
+    <Previewed preview={preview}>
+      {({ transferred }) =>
+        transferred > 0 && (
+          <Notice tone="warn" action={<Button onClick={onAccept}>Transfer links</Button>}>
+            Give {plural(transferred, 'link')} to another owner first.
+          </Notice>
+        )
+      }
+    </Previewed>
   );
 }
 

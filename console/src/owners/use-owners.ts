@@ -5,6 +5,7 @@ import { api } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
+import { hasAccess } from './has-access.ts';
 import { ownerIds, useOwnerNames, userNames } from './owner-names.ts';
 
 export interface Owner {
@@ -13,6 +14,8 @@ export interface Owner {
   readonly text: string;
   /** Whether this is the signed-in user or one of their teams. */
   readonly isOwn: boolean;
+  /** Set for a person who cannot sign in. */
+  readonly lacksAccess?: boolean;
 }
 
 /**
@@ -26,25 +29,32 @@ export function useOwners(): readonly Owner[] {
     const [list, users] = await Promise.all([api.listTeams({}, options), peopleFor(role, options)]);
     return { ...list, users };
   });
-  const { memberId, teams = [], users = [] } = data ?? {};
+  const { memberId, teams = [], users } = data ?? {};
   const people = new Map(
     [...userNames.value].filter(([id, name]) => name !== id).map(([id, name]) => [ownerIds.get(id) ?? id, name]),
   );
-  for (const { id, creatorId, name, email, emailUnverified } of users) {
+  for (const { id, creatorId, name, email, emailUnverified } of users ?? []) {
     const note = emailUnverified ? ', unverified' : '';
     people.set(ownerIdOf({ id, creatorId }), email === undefined ? name : `${name} (${email}${note})`);
   }
+  const active = users && new Set(users.filter((one) => !('disabled' in one) || hasAccess(one)).map(ownerIdOf));
+  const others = Array.from(people, ([value, name]) => {
+    const lacksAccess = active?.has(value) === false;
+    return { value, text: lacksAccess ? `${name} · no access` : name, isOwn: false, lacksAccess };
+  });
   const owners = [
     ...(memberId === undefined ? [] : [{ value: memberId, text: `${nameOf(memberId)} (you)`, isOwn: true }]),
     ...teams.map(({ creatorId, isMember }) => ({ value: creatorId, text: nameOf(creatorId), isOwn: isMember })),
-    ...Array.from(people, ([value, text]) => ({ value, text, isOwn: false })).sort((a, b) =>
-      a.text.localeCompare(b.text),
-    ),
+    ...others.sort((a, b) => Number(a.lacksAccess) - Number(b.lacksAccess) || a.text.localeCompare(b.text)),
   ];
   return owners.filter(({ value }, i) => i === 0 || value !== memberId);
 }
 
-async function peopleFor(role: string | undefined, options: { signal: AbortSignal }): Promise<Api.Colleagues['users']> {
+/** Returns undefined if the role cannot list people. */
+async function peopleFor(
+  role: string | undefined,
+  options: { signal: AbortSignal },
+): Promise<readonly (Api.User | Api.Colleagues['users'][number])[] | undefined> {
   if (role === 'admin') return allPeople(api, options);
-  return role === 'editor' ? (await api.listColleagues({}, options)).users : [];
+  return role === 'editor' ? (await api.listColleagues({}, options)).users : undefined;
 }

@@ -6,6 +6,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleField } from '../api-keys/role-field.tsx';
 import type { Role } from '../api-keys/role-field.tsx';
+import { TransferAllDialog, TransferOffer } from '../owners/transfer-all-dialog.tsx';
 import { api, transport } from '../state/api.ts';
 import { Checkbox } from '../ui/checkbox.tsx';
 import { Dialog } from '../ui/dialog.tsx';
@@ -240,7 +241,9 @@ export function DeleteDialog({ person, onClose }: PersonProps): VNode {
     const warning = await withdrawAccess(transport, 'deleteUser', id);
     finish(warning);
   };
+  const [isTransferring, setTransferring] = useState(false);
   if (outcome) return outcome;
+  if (isTransferring) return <TransferAllDialog from={ownerIdOf(person)} onClose={() => setTransferring(false)} />;
   return (
     <Dialog
       title={`Delete ${name}?`}
@@ -252,6 +255,7 @@ export function DeleteDialog({ person, onClose }: PersonProps): VNode {
         Their links keep working, but no longer show their name.
         {!invited && ' They can sign in again if the provider allows it; to prevent that, disable them instead.'}
       </p>
+      <TransferOffer from={ownerIdOf(person)} onAccept={() => setTransferring(true)} />
       <DuplicateNotice person={person} />
       <Integrations userId={id} kept={kept} />
     </Dialog>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { ownerIdOf } from '@shortlink/client/people.ts';
+import { hasAccess } from '../owners/has-access.ts';
 
 type Person = Pick<Api.User, 'id' | 'creatorId' | 'groups' | 'role' | 'disabled'>;
 
@@ -15,8 +16,6 @@ export function membersOf(
   people: readonly Person[],
 ): readonly string[] {
   const wanted = new Set(groups.map(folded));
-  const byGroup = people.filter(
-    (one) => !one.disabled && one.role !== undefined && one.groups.some((group) => wanted.has(folded(group))),
-  );
+  const byGroup = people.filter((one) => hasAccess(one) && one.groups.some((group) => wanted.has(folded(group))));
   return [...new Set([...members, ...byGroup.map(ownerIdOf)])];
 }

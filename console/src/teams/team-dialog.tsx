@@ -91,7 +91,8 @@ interface PeopleProps {
 }
 
 function People({ people, onChange }: PeopleProps): VNode {
-  const others = useOwners().filter(({ value }) => isPerson(value) && !people.includes(value));
+  const owners = useOwners();
+  const others = owners.filter(({ value }) => isPerson(value) && !people.includes(value));
   return (
     <>
       {others.length > 0 && (
@@ -113,6 +114,7 @@ function People({ people, onChange }: PeopleProps): VNode {
               onClick={() => onChange(people.filter((other) => other !== person))}
             >
               <OwnerName id={person} />
+              {owners.some(({ value, lacksAccess }) => value === person && lacksAccess) && ' · no access'}
               <Icon name="close" />
             </button>
           ))}

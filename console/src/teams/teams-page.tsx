@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { allPeople } from '@shortlink/client/people.ts';
+import { allPeople, ownerIdOf } from '@shortlink/client/people.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { hasAccess } from '../owners/has-access.ts';
 import { OwnerName } from '../owners/owner-name.tsx';
-import { TransferAllDialog } from '../owners/transfer-all-dialog.tsx';
+import { TransferAllDialog, TransferOffer } from '../owners/transfer-all-dialog.tsx';
 import { api } from '../state/api.ts';
 import { canAdminister } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -18,10 +19,17 @@ import { TeamDialog } from './team-dialog.tsx';
 
 const collapsedBadges = 4;
 
+interface Members {
+  readonly everyone: readonly string[];
+  /** The owner IDs of the people who cannot sign in. */
+  readonly inactive: ReadonlySet<string>;
+}
+
 export function TeamsPage(): VNode {
   const query = useQuery('teams', async (options) => {
     const [{ teams }, people] = await Promise.all([api.listTeams({}, options), allPeople(api, options)]);
-    return teams.map((team) => ({ ...team, id: team.name, everyone: membersOf(team, people) }));
+    const inactive = new Set(people.filter((person) => !hasAccess(person)).map(ownerIdOf));
+    return teams.map((team) => ({ ...team, id: team.name, everyone: membersOf(team, people), inactive }));
   });
   const [dialog, setDialog] = useState<VNode>();
   const onClose = (): void => setDialog(undefined);
@@ -54,7 +62,7 @@ export function TeamsPage(): VNode {
       </a>
     ),
     ...(hasGroups && { Groups: ({ groups = [] }: Api.Team) => <Badges items={groups} /> }),
-    Members: ({ everyone }: { readonly everyone: readonly string[] }) => <Badges items={everyone} />,
+    Members: ({ everyone, inactive }: Members) => <Badges items={everyone} inactive={inactive} />,
     ...(canAdminister() && { Actions: actions }),
   };
   return (
@@ -84,7 +92,13 @@ export function TeamsPage(): VNode {
   );
 }
 
-function Badges({ items }: { readonly items: readonly string[] }): VNode {
+function Badges({
+  items,
+  inactive,
+}: {
+  readonly items: readonly string[];
+  readonly inactive?: Members['inactive'];
+}): VNode {
   const [isExpanded, setExpanded] = useState(false);
   const shownBadges = isExpanded ? items.length : collapsedBadges;
   return (
@@ -93,6 +107,7 @@ function Badges({ items }: { readonly items: readonly string[] }): VNode {
       {items.slice(0, shownBadges).map((item) => (
         <span key={item} class="badge truncate">
           <OwnerName id={item} />
+          {inactive?.has(item) && ' · no access'}
         </span>
       ))}
       {items.length > collapsedBadges && (
@@ -106,9 +121,12 @@ function Badges({ items }: { readonly items: readonly string[] }): VNode {
 
 function DeleteDialog({ name, onClose }: { readonly name: string; readonly onClose: () => void }): VNode {
   const run = async (): Promise<void> => api.deleteTeam({ name });
+  const [isTransferring, setTransferring] = useState(false);
+  if (isTransferring) return <TransferAllDialog from={`team:${name}`} onClose={() => setTransferring(false)} />;
   return (
     <Dialog title={`Delete ${name}?`} action={{ label: 'Delete', isDangerous: true, run }} onClose={onClose}>
-      <p class="muted">Its links keep working, but its members can no longer act for it. Transfer the links first.</p>
+      <p class="muted">Its links keep working, but its members can no longer act for it.</p>
+      <TransferOffer from={`team:${name}`} onAccept={() => setTransferring(true)} />
     </Dialog>
   );
 }

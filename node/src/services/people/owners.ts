@@ -183,13 +183,13 @@ export class Owners {
     }
     const people = await this.#named(text, name, options);
     const owner = people.find((user) => creatorIdOf(user) === text);
-    if (owner !== undefined) return { ...literal, person: owner };
+    if (owner !== undefined) return this.#found(owner, use);
     const [person] = people;
     if (person !== undefined && people.length === 1) {
       const creatorId = creatorIdOf(person);
       // Any text is a valid creator ID, so links may have been stored under this one.
       const keepsOwnLinks = use === 'filter' || use === 'import' || (isPersonName(text) && use !== 'recipient');
-      if (!keepsOwnLinks || !(await this.ownsLinks(text, options))) return { creatorId, person };
+      if (!keepsOwnLinks || !(await this.ownsLinks(text, options))) return this.#found(person, use);
       const warning = `"${text}" has links of its own, so it is a literal creator ID; for ${person.name}, use ${creatorId}`;
       return { ...literal, warning };
     }
@@ -199,6 +199,12 @@ export class Owners {
     if (!(await this.#mayStayLiteral(text, people, use, options))) throw unresolved(text, people, viewer);
     const warning = `${problemOf(text, people, viewer)}, so it is a literal creator ID`;
     return isPersonName(text) ? { ...literal, warning } : literal;
+  }
+
+  #found(person: User, use: OwnerUse): ResolvedOwner {
+    const found = { creatorId: creatorIdOf(person), person };
+    const suspension = use === 'recipient' ? personSuspension(this.#services.users, person) : undefined;
+    return suspension === undefined ? found : { ...found, warning: `${person.name} has no access: ${suspension}` };
   }
 
   /** Whether a request may continue with a name that selects none or several of the people. */
