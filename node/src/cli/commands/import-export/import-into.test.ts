@@ -24,6 +24,7 @@ import { inRange } from '../../../core/statemachine/codes/code-space.ts';
 import { decodeIndexRow } from '../../../core/statemachine/rows/index-row.ts';
 import { keySuffix, namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { decodeLinkRow } from '../../../core/statemachine/rows/link-row.ts';
+import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import { objectSource } from '../../../engine/cold/object-store/object-source.ts';
 import { chooseCluster } from '../../../engine/recovery/restore/choose-source.ts';
 import { readBackup } from '../../../engine/recovery/restore/read-backup.ts';
@@ -161,6 +162,14 @@ const fixtureOptions = [
 test('each load gives a one-time link another code', async () => {
   const preview = async () => (await load(`url,max_visits\n${url},1\n`, '--dry-run')).out;
   expect(await preview()).not.toBe(await preview());
+});
+
+test('a load records external IDs, and rejects one that an earlier batch has used', async () => {
+  const rows = Array.from({ length: 1001 }, (_, i) => ({ code: `c${i}`, url, externalId: `order-${i % 1000}` }));
+  const { out } = await load(jsonLines([...rows, { url, externalId: 'order-1' }]), '--output', 'json');
+  expect(JSON.parse(out)).toMatchObject({ created: 1000, invalid: 1, exists: 1 });
+  const records = (await readTarget()).rows.filter(({ key }) => key[0] === namespaces.record);
+  expect(records.filter(({ key }) => key[1] === recordKinds.externalId)).toHaveLength(1000);
 });
 
 describe('compared with an import into a cluster', () => {
