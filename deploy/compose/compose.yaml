@@ -13,6 +13,10 @@ services:
       - sh
       - -ec
       - |
+        if [ -n "$$REQUESTED_BACKUP_URL" ] && [ -z "$$INTERPOLATES_NAMES" ]; then
+          echo "shortlink: this version of podman-compose does not pass on the BACKUP_ variables of .env; upgrade it to 1.6 or later" >&2
+          exit 2
+        fi
         if [ ! -s /data/admin-token ]; then
           if [ ! -e /data/admin-token ] && [ ! -w /data ]; then
             echo "shortlink: UID $$(busybox id -u) cannot write to /data; give that user access to the mounted directory," \
@@ -31,6 +35,8 @@ services:
       - SHORTLINK_CLUSTER_EXIT_IF_BLOCKED=true
       # These take precedence over any env_file, so each gets the name that the node reads only if it is set in .env.
       # They cannot be in defaults.env, where podman-compose would not take them from .env.
+      - REQUESTED_BACKUP_URL=${BACKUP_URL:-}
+      - ${BACKUP_URL:+INTERPOLATES_}NAMES=true
       - ${BACKUP_URL:+SHORTLINK_}BACKUP_URL=${BACKUP_URL:-}
       - ${BACKUP_ENDPOINT:+SHORTLINK_}BACKUP_ENDPOINT=${BACKUP_ENDPOINT:-}
       - ${BACKUP_REGION:+SHORTLINK_}BACKUP_REGION=${BACKUP_REGION:-}

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { root } from '../harness/program.ts';
 import { PythonPackage } from '../harness/python-package.ts';
 
@@ -62,7 +63,7 @@ it(
       ['BACKUP_AZURE_STORAGE_KEY', 'AZURE_STORAGE_KEY', 'key=='],
     ] as const;
     const containers = await containersWith(variables.map(([name, , value]) => `${name}='${value}'\n`).join(''));
-    const expected = variables.map(([, name, value]) => `${name}=${value}`);
+    const expected = [...variables.map(([, name, value]) => `${name}=${value}`), 'INTERPOLATES_NAMES=true'];
     expect(containerOf(containers, 'node')).toEqual(expect.arrayContaining(expected));
     expect(containerOf(await containersWith(''), 'node')).toContain('SHORTLINK_BACKUP_URL=file:///backups');
     // The last value of a variable applies.
@@ -74,3 +75,18 @@ it(
       expect(containerOf(containers, service)).toContainEqual(expect.stringMatching(/^docker\.io\/library\/caddy:/));
   },
 );
+
+it('the node does not start if Compose has not passed on the bucket in .env', async () => {
+  const file = parse(readFileSync(join(root, 'deploy/compose/compose.yaml'), 'utf8')) as {
+    services: { node: { entrypoint: string[] } };
+  };
+  // Only the first check runs, because the rest of the script writes to the container's volume.
+  const check = defined(/^if .*?\nfi\n/s.exec(file.services.node.entrypoint.at(-1) ?? '')?.[0], 'the check');
+  const start = async (env: Record<string, string>) =>
+    promisify(execFile)('/bin/sh', ['-ec', check.replaceAll('$$', '$')], { env });
+  await expect(start({ REQUESTED_BACKUP_URL: 's3://bucket' })).rejects.toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('podman-compose'),
+  });
+  for (const env of [{}, { REQUESTED_BACKUP_URL: 's3://bucket', INTERPOLATES_NAMES: 'true' }]) await start(env);
+});
