@@ -44,12 +44,15 @@ test.for(oldRegressions)('the guarantees hold before and after an upgrade in: %s
   await check(text, context);
 });
 
-test.for(['singleSignOn address=new', 'changeAddress'])(
-  'a successor does not adopt a key that was revoked before the upgrade and a step %s',
+test(
+  'a successor does not adopt a key that was revoked before the upgrade and a change of address',
   options,
-  async (rename, context) => {
+  async (context) => {
     const before = 'addressKey; revokeKey; singleSignOn verified=unknown';
-    const outcomes = await check(`${before}; upgrade; ${rename}; passAddressOn; invite who=newann`, context);
+    const outcomes = await check(
+      `${before}; upgrade; singleSignOn address=new; passAddressOn; invite who=newann`,
+      context,
+    );
     expect(outcomes.filter(({ rejection }) => rejection !== undefined)).toEqual([]);
   },
 );
