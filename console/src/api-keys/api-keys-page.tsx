@@ -14,7 +14,7 @@ import { Menu } from '../ui/menu.tsx';
 import type { MenuItem } from '../ui/menu.tsx';
 import { usePagedQuery } from '../ui/pager.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
-import { nameCell, usageColumns } from './key-columns.tsx';
+import { nameCell, Suspensions, usageColumns } from './key-columns.tsx';
 import { CreateDialog, DetachDialog, ExpiryDialog, RateDialog, RevokeDialog, TokenDialog } from './key-dialogs.tsx';
 
 export function ApiKeysPage({ user }: { readonly user: Api.Session }): VNode {
@@ -116,6 +116,7 @@ function KeyTables(): VNode {
             </Empty>
           ) : (
             <div class="stack access">
+              <Suspensions keys={keys} />
               {table(
                 'Service keys',
                 keys.filter(({ userId, holderId }) => (userId ?? holderId) === undefined),

@@ -16,7 +16,7 @@ import { Field } from '../ui/field.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
 import { Select } from '../ui/select.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
-import { nameCell, usageColumns } from './key-columns.tsx';
+import { nameCell, Suspensions, usageColumns } from './key-columns.tsx';
 import { RevokeDialog, TokenDialog } from './key-dialogs.tsx';
 
 export function PersonalKeysPage({ user }: { readonly user: Api.Session }): VNode {
@@ -52,7 +52,8 @@ export function PersonalKeysPage({ user }: { readonly user: Api.Session }): VNod
               Create one for each machine or script, so that you can revoke them separately.
             </Empty>
           ) : (
-            <div class="card access">
+            <div class="card stack access">
+              <Suspensions keys={personalKeys} />
               <Table
                 rows={personalKeys}
                 columns={{
