@@ -130,6 +130,8 @@ test('filters analytics by tag and by local date range, and compares links', asy
   await expectText(page, '/demo-launch');
   await page.getByRole('link', { name: 'Compare the top links' }).click();
   await press(page, 'Remove /demo-docs from the comparison');
+  // The comparison has kept the filter, which limits what can be added.
+  await page.getByRole('group', { name: 'Filters' }).getByRole('link', { name: 'sample-data' }).click();
   await press(page, 'Add');
   await field(page, 'Search').fill('poster');
   await press(page, '/poster');
@@ -270,16 +272,17 @@ test("a member shares a tag's statistics with someone who has no account, and re
 test("a contributor sees what a campaign's report covers, and its reader gets the same period, zone and filter", async () => {
   const url = 'https://example.com/?utm_campaign=autumn';
   const at = '2026-03-01T20:00:00Z';
-  await site.api.setTeam({ name: 'brand', body: { members: ['cam'] } });
+  await site.api.setTeam({ name: 'brand', body: {} });
   await addLink({ url, code: 'leaflet', creatorId: 'team:brand' }, [{ at, count: 7, country: 'DE' }, { at }, {}]);
   await addLink({ url, code: 'rival', creatorId: 'zoe' }, [{ at, count: 50, country: 'DE' }]);
-  const { token } = await site.api.createApiKey({
-    body: { name: 'cam', role: 'contributor' },
+  const { token } = await site.api.inviteUser({
+    body: { name: 'cam', email: 'cam@example.com', role: 'contributor', teams: ['brand'] },
   });
   const view = 'utmCampaign=autumn&country=DE&days=custom&from=2026-03-02&to=2026-03-02';
-  const page = await site.open(`/overview?${view}`, { timezoneId: 'Asia/Tokyo' });
-  await signIn(page, token);
+  const page = await site.open(`/join/${token}`, { timezoneId: 'Asia/Tokyo' });
+  await press(page, 'Sign in');
   await selectWorkspace(page, 'All links');
+  await page.goto(`console/#/overview?${view}`);
   await expectText(page, /^57$/);
   await press(page, 'Share');
   await expectText(page, 'Covers 1 link with 8 clicks. Your screen shows 2 links with 57 clicks.');

@@ -71,7 +71,7 @@ test(
     await press(page, 'Switch to Personal to edit');
     await expectTeam(page, 'Personal');
     await navigate(page, 'Links');
-    await capture(page, 'campaign-rows', '· newsletter');
+    await capture(page, 'campaign-rows', '· flyer');
     const tab = await newTab(page, '/links/newsletter?tab=settings');
     await capture(tab, 'switch-to-edit', 'This link belongs to Team events');
     await press(tab, 'Switch to events to edit');
