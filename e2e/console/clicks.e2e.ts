@@ -124,6 +124,9 @@ test('filters analytics by tag and by local date range, and compares links', asy
   await expectRanking(page, 'Links', ['/poster 5 71%', '/banner 2 29%']);
   await field(page, 'First day').fill('2020-01-01');
   await expect.poll(async () => field(page, 'Last day').inputValue()).toBe('2023-01-04');
+  await field(page, 'Week').fill('2026-W10');
+  await expect.poll(async () => field(page, 'First day').inputValue()).toBe('2026-03-02');
+  await expect.poll(async () => field(page, 'Last day').inputValue()).toBe('2026-03-08');
 
   await field(page, 'Filter by tag').selectOption('sample-data');
   await field(page, 'Period').selectOption('Last 30 days');

@@ -51,8 +51,6 @@ const batchLinks = 1000;
 const otherCodes = Array.from({ length: batchLinks }, (_, i) => `other-${i}`);
 const probesPerSecond = 100;
 const drainMaxMs = 30_000;
-/** Long enough for one commit at `clicks.maxFlushMs`, and for the delivery of its events. */
-const saturationSeconds = 28;
 const team = { createsPerSecond: 1, redirectsPerSecond: 20, measureMs: 10_000 };
 
 export async function benchClickEvents(
@@ -111,6 +109,8 @@ export async function benchClickEvents(
 async function saturate(cluster: TestCluster, plan: ClickEventsPlan): Promise<string> {
   const command = findProgram('wrk');
   if (command === undefined) return 'wrk is not on the PATH, so the rate of other links was not measured';
+  // Includes the delivery of the events that are committed after `clicks.maxFlushMs`.
+  const seconds = plan.measureMs / 1000 + 5;
   const files = writeWrkFiles(plan.directory, otherCodes);
   const wrk = { ...files, command, url: cluster.node(0).redirect, connections: plan.connections };
   const rows: string[][] = [];
@@ -118,8 +118,8 @@ async function saturate(cluster: TestCluster, plan: ClickEventsPlan): Promise<st
     const name = reports ? 'reporting' : 'control';
     plan.progress(`other links at full speed, ${name}`);
     const [{ requestsPerSecond, failures }] = await Promise.all([
-      runWrk({ ...wrk, seconds: saturationSeconds }),
-      runLoad(cluster, plan, { ...everydayRates, measureMs: saturationSeconds * 1000, reports }),
+      runWrk({ ...wrk, seconds }),
+      runLoad(cluster, plan, { ...everydayRates, measureMs: seconds * 1000, reports }),
     ]);
     rows.push([name, requestsPerSecond.toFixed(0), String(failures)]);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mutants that lose a fold of clicks, or repeat it or an event.
+// Mutants that lose a fold of clicks, repeat it, or lose the event of a click.
 import type { Mutant } from '../run/mutant.ts';
 import { busyShard } from './base/profiles.ts';
 
@@ -52,14 +52,14 @@ export const clickMutants: readonly Mutant[] = [
     mutation: { profile },
   },
   {
-    name: 'a batch of clicks that is sent again yields its events again',
-    knownFrom: 'invariant CK-I6: events are written only together with the segments of their clicks',
+    name: 'a series that has been folded gets no click events',
+    knownFrom: 'invariant CK-I6: only an erased series has clicks without events',
     breaks: 'clicks reported',
     source: [
       {
-        file: 'core/statemachine/commands/clicks/append-clicks.ts',
-        from: '    if (ids.some(',
-        to: '    if (command.events && command.sequence <= decodeLastBatch(records[0]?.get())) putClickEvents(context, command.events, []);\n    if (ids.some(',
+        file: 'core/statemachine/commands/clicks/click-reports.ts',
+        from: 'isErasedHead(heads[i]?.get())',
+        to: 'heads[i]?.get() !== undefined',
       },
     ],
     mutation: { profile: (given) => ({ ...profile(given), hasEvents: true }) },

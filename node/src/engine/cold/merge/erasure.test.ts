@@ -14,6 +14,7 @@ import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts'
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
+import { person, recordVisits } from '../../../services/clicks/testing/click-cluster.ts';
 import { newLinksService } from '../../../services/links/links.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
 import { pageOf } from '../../../services/streams/stream-page.ts';
@@ -206,6 +207,29 @@ it('expired events are erased from every object, even if no merge is due', async
   await idleFor(chunks, 4 * 60, 5);
   expect(mentions(await contents(chunks), 'to-go')).toEqual([]);
   expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), 'a')).toMatchObject({ kind: 'link' });
+});
+
+it.each([
+  { cause: 'expiry', keepMinutes: 120 },
+  { cause: 'purge', keepMinutes: 10_000 },
+])('click events are erased from every object after their $cause', async ({ cause, keepMinutes }) => {
+  const erasures = { rewriteAfterMs: 20 * minuteMs, searchEveryMs: 10 * minuteMs };
+  const work = { ...longTimeout.work, checkpointAges: checkpointAgesWithin(110 * minuteMs, 60 * minuteMs) };
+  // The link's own event outlasts that of its click.
+  const config = { eventsKeepMs: 10_000 * minuteMs };
+  const cluster = await ReshardingCluster.start({ collector: { minAgeMs: minuteMs }, erasures, work, config });
+  const { chunks, dependencies } = cluster;
+  const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
+  const links = newLinksService(dependencies, policy);
+  await cluster.write(create('a', 'https://example.com/'));
+  const link = { ...(await during(chunks, links.get('a', linearizable))), reportClicks: true, externalId: 'id-to-go' };
+  const tools = { ...dependencies, eventsKeepMs: keepMinutes * minuteMs };
+  await during(chunks, recordVisits(tools, [{ link, visitor: person, atMs: chunks.cluster.nowMs }]));
+  await idle(chunks, 100);
+  expect(mentions(await contents(chunks), 'to-go')).toContainEqual(expect.stringContaining('/chunks/'));
+  if (cause === 'purge') await during(chunks, links.purge('a', timeout));
+  await idleFor(chunks, 4 * 60, 5);
+  expect(mentions(await contents(chunks), 'to-go')).toEqual([]);
 });
 
 it('if messages expire while their shard is idle, they are erased from every object by the deadline', async () => {
