@@ -36,6 +36,8 @@ public class Checks {
     System.out.println(new ClusterApi(client).getCluster().getNodes().size());
 
     JsonObject later = JsonParser.parseString(link.toJson()).getAsJsonObject();
+    // The client omits null, which every response has here.
+    later.addProperty("expiresAt", (String) null);
     later.addProperty("targetStatus", "archived");
     later.addProperty("fieldOfALaterRelease", 1);
     later.addProperty("revision", 1L << 40);
