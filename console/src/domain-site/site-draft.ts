@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The unsaved settings of a domain's site. Its texts are lines of `LANGUAGE.NAME: TEXT`, as the node normalizes them.
 import type { Api } from '@shortlink/client';
-import { completeUrl } from '../link/typed-urls.ts';
+import { completeUrl } from '../text/typed-urls.ts';
 
 export interface SiteDraft {
   readonly site: Api.DomainSiteChanges;

@@ -6,8 +6,8 @@
 import type { Api } from '@shortlink/client';
 import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
 import { parameterOf, withParameter } from '@shortlink/client/url-parameters.ts';
+import { completeUrl, splitUrls, wordsAfter } from '../text/typed-urls.ts';
 import { parseRules, rowsOf, rowsText } from './rule-rows.ts';
-import { completeUrl, splitUrls, wordsAfter } from './typed-urls.ts';
 import { campaignOf, utmNames, utmPairsOf, withCampaign, withoutCampaign } from './utm.ts';
 import type { UtmName, UtmValues } from './utm.ts';
 import { isTagged, withVariantTag } from './variants.ts';

@@ -5,7 +5,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { api } from '../state/api.ts';
 import { nodeSettings } from '../state/node-settings.ts';
 import { refreshQueries } from '../state/use-query.ts';
-import { completeUrl, splitUrls, withScheme, wordsAfter } from './typed-urls.ts';
+import { completeUrl, splitUrls, withScheme, wordsAfter } from '../text/typed-urls.ts';
 import { untagged } from './utm.ts';
 
 const debounceMs = 500;

@@ -6,8 +6,8 @@ import {
   withOwnPlaceholders,
   withRemainder,
 } from '@shortlink/client/url-template.gen.ts';
+import { splitUrls, withScheme } from '../text/typed-urls.ts';
 import type { Draft } from './draft.ts';
-import { splitUrls, withScheme } from './typed-urls.ts';
 
 type Example = { readonly url: string } | { readonly problem: string };
 

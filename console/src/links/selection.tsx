@@ -96,9 +96,7 @@ export function ListHeader({ selection, range, total = 0, hasUncountedPages, loa
         indeterminate={!isAll && links.length > 0}
         onChange={() => set(page, !isAll)}
       />
-      <span role="status">
-        {links.length > 0 ? <strong>{links.length.toLocaleString('en')} selected</strong> : range}
-      </span>
+      <span role="status">{links.length > 0 ? <strong>{formatNumber(links.length)} selected</strong> : range}</span>
       {isAll && (hasUncountedPages || (links.length < total && total < totalMax)) && (
         <Button variant="quiet" onClick={async () => set(await loadAll(), true)}>
           Select all {hasUncountedPages ? 'matches' : formatNumber(total)}

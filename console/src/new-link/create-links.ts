@@ -3,11 +3,11 @@
 import type { Api } from '@shortlink/client';
 import { draftOf, newLinkOf } from '../link/draft.ts';
 import type { Draft } from '../link/draft.ts';
-import { splitUrls } from '../link/typed-urls.ts';
 import { api } from '../state/api.ts';
 import { Store } from '../state/store.ts';
 import { errorText, InputError, invalidField } from '../text/error-text.ts';
 import { linkName } from '../text/link-name.ts';
+import { splitUrls } from '../text/typed-urls.ts';
 import { forChannel } from './channels.ts';
 import type { Channel } from './channels.ts';
 

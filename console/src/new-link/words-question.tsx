@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
-import { findUrls, splitUrls, wordsAfter } from '../link/typed-urls.ts';
+import { findUrls, splitUrls, wordsAfter } from '../text/typed-urls.ts';
 import { Button } from '../ui/button.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import { Notice } from '../ui/states.tsx';

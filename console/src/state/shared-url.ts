@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads what another app has shared with the installed console, which the manifest's share target puts in the query.
-import { splitUrls } from '../link/typed-urls.ts';
+import { splitUrls } from '../text/typed-urls.ts';
 
 /** Returns the route of the filled-in form, or undefined if nothing was shared. */
 export function sharedRoute(query: URLSearchParams): string | undefined {

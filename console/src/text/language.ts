@@ -2,9 +2,9 @@
 // Translates the page of a shared report, which shares its components with the console. Each text is written in
 // English where it is used, and is also the key of its translations, so the type check finds any that is missing. The
 // console is always in English, and does not load the translations.
-import { validLocales } from './locales.ts';
 import type { Translation } from './translations/de.ts';
 import type { Language } from './translations/languages.ts';
+import { validLocales } from './translations/locales.ts';
 
 /** `{name}` stands for a value. `singular|plural` depends on the value `count`. */
 export type Text = keyof Translation;

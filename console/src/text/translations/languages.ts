@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The languages of a shared report, which are those that the visitor pages have built in.
-import { validLocales } from '../locales.ts';
 import { de } from './de.ts';
 import type { Translation } from './de.ts';
 import { es } from './es.ts';
 import { fr } from './fr.ts';
 import { ja } from './ja.ts';
+import { validLocales } from './locales.ts';
 import { pt } from './pt.ts';
 
 export interface Language {

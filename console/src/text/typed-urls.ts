@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Interprets URLs as people type, paste and share them.
 import { LinkifyIt } from 'linkify-it';
-import { InputError } from '../text/error-text.ts';
+import { InputError } from './error-text.ts';
 
 const linkify = new LinkifyIt({ fuzzyLink: false, fuzzyEmail: false, urlAuth: true });
 const urlStart = /^(?:https?:\/\/|www\.|(?:[a-z\d-]+\.)+[a-z]{2,}\/)/i;
