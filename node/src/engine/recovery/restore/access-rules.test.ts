@@ -31,6 +31,12 @@ it.each<[string, StoredUser, StoredUser, Partial<StoredUser>]>([
   ['is enabled', { ...signedIn, disabled: true }, signedIn, {}],
   ['loses a group', signedIn, { ...signedIn, groups: ['staff'] }, { groups: ['staff'] }],
   ['gains a group', { ...signedIn, groups: ['staff'] }, signedIn, {}],
+  [
+    'gets an address that is not confirmed',
+    { ...signedIn, email: 'ann@a.test', isEmailConfirmed: true },
+    { ...signedIn, email: 'boss@a.test' },
+    { email: 'boss@a.test', isEmailConfirmed: undefined },
+  ],
   ['moves to the provider', invited, signedIn, { ...signedIn, invited: undefined }],
   ['is promoted', invited, { ...invited, invited: { ...invitation, role: 'admin' } }, {}],
   ...[{ role: 'member' } as const, { sessionEpoch: '2' }, { externalId: 'leaver' }].map(
@@ -61,6 +67,15 @@ it('a deleted person stays deleted, and a merged one has no more access than the
 it('a person who came later is kept only if they are disabled', () => {
   expect([laterPerson(signedIn), laterPerson(tombstone('a', 'b'))]).toEqual([undefined, undefined]);
   expect(laterPerson({ ...signedIn, disabled: true })).toEqual({ ...signedIn, disabled: true });
+});
+
+it('a later holder of restored keys is kept if those keys would give them more access', () => {
+  const deactivated = { ...invited, invited: { ...invitation, externalId: 'leaver' } };
+  expect(laterPerson(invited, ['viewer', 'editor'])).toBeUndefined();
+  expect(laterPerson(invited, ['viewer', 'admin'])).toEqual(invited);
+  expect(laterPerson(deactivated, ['viewer'])).toEqual(deactivated);
+  expect(laterPerson({ ...signedIn, formerIds: ['b'], formerCreatorIds: ['user:b'] }, ['viewer'])).toEqual(signedIn);
+  expect(laterPerson(tombstone('a', 'b'), ['viewer'])).toEqual(tombstone('a'));
 });
 
 it('a team keeps only the members and groups of both states', () => {

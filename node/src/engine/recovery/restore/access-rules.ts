@@ -10,6 +10,9 @@ import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } fro
 export interface Key {
   readonly name: string;
   readonly role: Role | 'custom';
+  readonly creatorId: string;
+  readonly holderId?: string | undefined;
+  readonly isApplication?: boolean | undefined;
   readonly expiresAtMs?: number | undefined;
   readonly revokedAtMs?: number | undefined;
 }
@@ -21,18 +24,22 @@ interface Invited {
 }
 
 export interface Person {
+  readonly id: string;
   readonly issuer: string;
   readonly subject: string;
   readonly objectId?: string | undefined;
   readonly name: string;
   readonly email?: string | undefined;
   readonly isEmailUnverified?: boolean | undefined;
+  readonly isEmailConfirmed?: boolean | undefined;
   readonly groups: readonly string[];
   readonly disabled: boolean;
   readonly invited?: Invited | undefined;
   readonly isTombstone?: boolean | undefined;
   readonly mergedInto?: string | undefined;
   readonly unfinishedMerge?: string | undefined;
+  readonly formerIds?: readonly string[] | undefined;
+  readonly formerCreatorIds?: readonly string[] | undefined;
 }
 
 export interface Team {
@@ -47,17 +54,22 @@ export interface Report {
 export const isKey = hasFields<Key>({
   name: isText,
   role: isOneOf(...roles, 'custom'),
+  creatorId: isText,
+  holderId: isOptional(isText),
+  isApplication: isOptional(isFlag),
   expiresAtMs: isOptional(isCount),
   revokedAtMs: isOptional(isCount),
 });
 
 export const isPerson = hasFields<Person>({
+  id: isText,
   issuer: isText,
   subject: isText,
   objectId: isOptional(isText),
   name: isText,
   email: isOptional(isText),
   isEmailUnverified: isOptional(isFlag),
+  isEmailConfirmed: isOptional(isFlag),
   groups: isListOf(isText),
   disabled: isFlag,
   invited: isOptional(
@@ -66,6 +78,8 @@ export const isPerson = hasFields<Person>({
   isTombstone: isOptional(isFlag),
   mergedInto: isOptional(isText),
   unfinishedMerge: isOptional(isText),
+  formerIds: isOptional(isListOf(isText)),
+  formerCreatorIds: isOptional(isListOf(isText)),
 });
 
 export const isTeam = hasFields<Team>({ groups: isListOf(isText), members: isListOf(isText) });
@@ -108,16 +122,29 @@ export function remainingPerson(restored: Person, newer: Person, target: Person 
 }
 
 /** The provider's account decides a person's role and their deactivation, and the next sign-in would replace it anyway. */
-function withProfile(person: Person, { issuer, subject, objectId, email, isEmailUnverified, groups }: Person): Person {
+function withProfile(person: Person, newer: Person): Person {
+  const { issuer, subject, objectId, email, isEmailUnverified, isEmailConfirmed, groups } = newer;
   const changed = withFields(person, { issuer, subject, objectId, email, isEmailUnverified, invited: undefined });
   const hasLostGroup = person.groups.some((group) => !groups.includes(group));
-  return changed !== person || hasLostGroup ? { ...changed, groups } : person;
+  return changed !== person || hasLostGroup ? { ...changed, groups, isEmailConfirmed } : person;
 }
 
-/** Returns what is kept of a person who came later. Without a record, one who was disabled could sign in again. */
-export function laterPerson(newer: Person): Person | undefined {
-  if (!newer.disabled || newer.isTombstone === true) return undefined;
-  return { ...newer, mergedInto: undefined, unfinishedMerge: undefined };
+/**
+ * Returns what is kept of a person who came later. Without a record, one who was disabled could sign in again, and the
+ * migration would give the holder of restored keys the highest of the `keyRoles`.
+ */
+export function laterPerson(newer: Person, keyRoles: readonly Role[] = []): Person | undefined {
+  const { invited, isTombstone } = newer;
+  const limits = (role: Role): boolean =>
+    invited === undefined || invited.externalId !== undefined || !includesRole(invited.role, role);
+  if (!keyRoles.some(limits) && (!newer.disabled || isTombstone === true)) return undefined;
+  const unmerged = {
+    mergedInto: undefined,
+    unfinishedMerge: undefined,
+    formerIds: undefined,
+    formerCreatorIds: undefined,
+  };
+  return { ...newer, ...unmerged };
 }
 
 /** A deleted team returns without members. */

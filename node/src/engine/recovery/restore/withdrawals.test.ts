@@ -8,6 +8,8 @@ import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { servicesOver, userPolicy } from '../../../servers/testing/api-fixture.ts';
 import { takeVisit } from '../../../services/links/visit/visit-limits.ts';
+import { invitedAdminsId } from '../../../services/people/deactivations.ts';
+import { migrateKeys } from '../../../services/people/key-migration.ts';
 import { newRecordStore } from '../../../services/records/records.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
 import { asServiceError } from '../../../services/shared/result-errors.ts';
@@ -283,6 +285,38 @@ it('only the last state of a history counts, so a block that was lifted again do
   await old.settle();
   const { report } = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
   expect(report.withdrawn?.lists).toEqual({});
+});
+
+it('the migration does not undo the demotion of someone whom the backup knows only from a key', async () => {
+  const old = await start();
+  const addresses = ['Ann@example.com', 'bob@example.com'];
+  for (const address of addresses) await old.newKey(address);
+  await old.backUp('first');
+  await old.run(migrateKeys(old, () => timeout));
+  const ids = addresses.map((address) => old.users.idOfAddress(address.toLowerCase()));
+  const ann = defined(await old.run(old.users.find(defined(ids[0], 'an ID'), linearizable)), 'the holder');
+  await old.run(old.invitations.assign(ann, { name: undefined, role: 'viewer' }, timeout));
+  await old.settle();
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  await restored.run(migrateKeys(restored, () => timeout));
+  const people = await restored.run(restored.users.findWithTombstones(ids, timeout));
+  expect(people.map(({ invited }) => invited?.role)).toEqual(['viewer', 'admin']);
+  expect(restored.report.withdrawn?.lists).toEqual({
+    people: { count: 1, items: ['ann@example.com has the role viewer'] },
+  });
+});
+
+it('a restore says that it suspends the invited administrators, if one has since used single sign-on', async () => {
+  const old = await start();
+  const { users, run } = old;
+  await run(users.add(users.newInvited(users.idOfAddress('ann@a.test'), 'ann@a.test', 'Ann', 'admin'), timeout));
+  await old.backUp('first');
+  await run(users.record({ issuer: userPolicy.issuer, subject: 'bob', name: 'Bob', groups: ['admins'] }, timeout));
+  await run(users.deactivations.set(invitedAdminsId, true, timeout));
+  await old.settle();
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  expect(await restored.run(restored.users.deactivations.has(invitedAdminsId, timeout))).toBe(true);
+  expect(restored.report.withdrawn?.lists.people?.items).toEqual(['invited administrators must use single sign-on']);
 });
 
 it('with reusable codes, a block reserves a later one', async () => {

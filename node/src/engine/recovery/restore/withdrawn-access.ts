@@ -4,9 +4,10 @@
 // A revocation often deletes a record without a trace, so a record that a newer state lacks counts as revoked. The exception
 // is a state of another history that never had the record, which shows in its lack of earlier links or audit events.
 import { compareBytes, fromUtf8, toHex, utf8 } from '@shortlink/common/bytes.ts';
+import type { Role } from '@shortlink/common/roles.ts';
 import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import { bareIssuer } from '@shortlink/common/user-ids.ts';
+import { bareIssuer, emailAddress, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import { readShape } from '../../../core/cluster/map-codec.ts';
 import { afterPurge, decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { decodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
@@ -68,7 +69,7 @@ interface Rule<T> {
 /** The audit event of a record's creation may be this much later than the record. */
 const eventDelayMs = 10_000;
 const mergesMax = 20;
-const deactivationIdBytes = 12;
+const derivedIdBytes = 12;
 const hasCreationTime = hasFields<{ createdAtMs: number }>({ createdAtMs: isCount });
 
 const keys: Rule<Key> = {
@@ -85,28 +86,32 @@ const keys: Rule<Key> = {
   },
 };
 
-const people: Rule<Person> = {
+/** `keyRoles` has the roles of the restored keys, by the ID of their holder. */
+const people = (keyRoles: ReadonlyMap<string, readonly Role[]>): Rule<Person> => ({
   table: 'user',
   shape: isPerson,
   kind: 'people',
   remaining(restored, newer, state) {
-    if (restored === undefined) return newer && laterPerson(newer);
+    if (restored === undefined) return newer && laterPerson(newer, keyRoles.get(newer.id));
     if (newer === undefined) return restored.disabled ? restored : { ...restored, disabled: true };
     let target: Person | undefined = newer;
     for (let i = 0; i < mergesMax && target?.isTombstone === true && target.mergedInto !== undefined; i++)
       target = state.get(target.mergedInto)?.value;
     return remainingPerson(restored, newer, target);
   },
-  label(_, before, after) {
+  label(id, before, after) {
     const person = before?.isTombstone === true ? after : (before ?? after);
     if (person === undefined || after === undefined) return undefined;
-    if (after.isTombstone === true) return `${nameOf(person)} is deleted`;
+    if (after.isTombstone === true) return `${nameOf(person) || userPrefix + id} is deleted`;
     if (after.disabled) return person === before && before.disabled ? undefined : `${nameOf(person)} is disabled`;
     if (after.invited === undefined) return `${nameOf(person)} has the account and groups of their last sign-in`;
-    if (after.invited.role !== person.invited?.role) return `${nameOf(person)} has the role ${after.invited.role}`;
-    return `${nameOf(person)} is signed out`;
+    const { role, externalId } = after.invited;
+    if (externalId !== before?.invited?.externalId) return `${nameOf(person)} is deactivated`;
+    return role === before?.invited?.role
+      ? `${nameOf(person)} is signed out`
+      : `${nameOf(person)} has the role ${role}`;
   },
-};
+});
 
 const teams: Rule<Team> = {
   table: 'team',
@@ -135,7 +140,7 @@ export async function accessChanges(comparison: AccessComparison): Promise<reado
     histories.length === 0 ? [] : changesBy(rule, comparison, histories);
   return [
     ...(await apply(keys)),
-    ...(await apply(people)),
+    ...(await apply(people(await keyRolesByHolder(comparison)))),
     ...(await apply(await deactivations(comparison))),
     ...(await apply(teams)),
     ...(await apply(reports)),
@@ -176,24 +181,45 @@ async function changesBy<T>(
   });
 }
 
+function derivedId(sha256: AccessComparison['sha256'], issuer: string, account: string | undefined): string {
+  return toHex(sha256(utf8(JSON.stringify([issuer, account]))).subarray(0, derivedIdBytes));
+}
+
+/** Covers the keys from which the migration stores a missing person, with the ID that it gives them. */
+async function keyRolesByHolder({ restored, sha256 }: AccessComparison): Promise<ReadonlyMap<string, readonly Role[]>> {
+  const byHolder = new Map<string, readonly Role[]>();
+  for (const { value: key } of (await versionsIn(restored, 'apiKey', isKey)).values()) {
+    if (key === undefined || key.revokedAtMs !== undefined || key.isApplication === true) continue;
+    if (key.role === 'custom' || !emailAddress.test(key.creatorId)) continue;
+    const id = key.holderId ?? derivedId(sha256, '', normalAddress(key.creatorId));
+    byHolder.set(id, [...(byHolder.get(id) ?? []), key.role]);
+  }
+  return byHolder;
+}
+
 /** The ID of a deactivation is a hash of the provider's account, so it is listed under the person with that account. */
 async function deactivations({ restored, newer, sha256 }: AccessComparison): Promise<Rule<{ atMs: number }>> {
-  const names = new Map<string, string>();
+  const labels = new Map<string, string>();
+  let hasInvitedAdmin = false;
+  const issuers = new Set<string>();
   for (const state of newer.length === 0 ? [] : [restored, ...newer]) {
     for (const { value: person } of (await versionsIn(state, 'user', isPerson)).values()) {
+      hasInvitedAdmin ||= state === restored && person?.invited?.role === 'admin';
       if (person === undefined || person.issuer === '') continue;
-      for (const account of [person.subject, person.objectId]) {
-        const hash = sha256(utf8(JSON.stringify([bareIssuer(person.issuer), account])));
-        names.set(toHex(hash.subarray(0, deactivationIdBytes)), nameOf(person));
-      }
+      issuers.add(bareIssuer(person.issuer));
+      for (const account of [person.subject, person.objectId])
+        labels.set(derivedId(sha256, bareIssuer(person.issuer), account), `${nameOf(person)} is deactivated`);
     }
   }
+  // The record of the empty account says that an administrator has signed in through the provider.
+  for (const issuer of hasInvitedAdmin ? issuers : [])
+    labels.set(derivedId(sha256, issuer, ''), 'invited administrators must use single sign-on');
   return {
     table: 'deactivation',
     shape: hasFields<{ atMs: number }>({ atMs: isCount }),
     kind: 'people',
     remaining: (own, other) => own ?? other,
-    label: (id) => (names.has(id) ? `${names.get(id)} is deactivated` : undefined),
+    label: (id) => labels.get(id),
   };
 }
 
