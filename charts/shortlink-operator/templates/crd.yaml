@@ -2579,8 +2579,8 @@ spec:
                 defaultInvitations:
                   type: boolean
                   description: >-
-                    Value used if `spec.oidc` is set and `spec.signIn` is not. It is true only for a cluster that already
-                    had single sign-on and invitations when this was recorded.
+                    Value used if `spec.oidc` is set and `spec.signIn.invitations` is not. It is true only for a cluster
+                    that already had single sign-on and invitations when this was recorded.
                 defaultReplicas:
                   type: integer
                   format: int32

@@ -31,8 +31,8 @@ export const formerDefaults: Readonly<Record<string, NodeOptionValue>> = {
 };
 
 /**
- * Returns whether a cluster with a provider has invitations if it omits `spec.signIn`. Such a cluster does not store the
- * former default, so the status keeps it for one that an earlier operator has reconciled.
+ * Returns whether a cluster with a provider has invitations if it omits the field. A cluster without `spec.signIn` does not
+ * store the former default, so the status keeps it for one that an earlier operator has reconciled.
  */
 export function defaultInvitations({ spec, status }: ShortLinkCluster): boolean {
   const isExisting = status?.defaultImage !== undefined;
@@ -43,7 +43,7 @@ export function defaultInvitations({ spec, status }: ShortLinkCluster): boolean 
 function withInvitations(cluster: ShortLinkCluster): object {
   const { spec } = cluster;
   if (spec.oidc === undefined) return cluster;
-  const invitations = spec.signIn === undefined ? defaultInvitations(cluster) : (spec.signIn.invitations ?? false);
+  const invitations = spec.signIn?.invitations ?? defaultInvitations(cluster);
   return { spec: { ...spec, signIn: { ...spec.signIn, invitations } } };
 }
 

@@ -1343,8 +1343,8 @@ export interface ShortLinkClusterStatus {
    */
   readonly defaultImagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
   /**
-   * Value used if `spec.oidc` is set and `spec.signIn` is not. It is true only for a cluster that already had single
-   * sign-on and invitations when this was recorded.
+   * Value used if `spec.oidc` is set and `spec.signIn.invitations` is not. It is true only for a cluster that already
+   * had single sign-on and invitations when this was recorded.
    */
   readonly defaultInvitations?: boolean;
   /** Number of nodes if `spec.replicas` is unset. It is the number that the cluster has reached, and at least 3. */

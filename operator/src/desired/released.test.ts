@@ -58,11 +58,14 @@ describe('a cluster of release 0.10', () => {
     const created = { ...existing, defaultInvitations: false };
     const releasedHash = '86b7bdd165984013';
 
-    it.each([
+    it.each<[Fields | undefined, Fields | undefined, string]>([
       [existing, undefined, 'true'],
       [{ ...existing, defaultInvitations: true }, undefined, 'true'],
       [existing, { invitations: true }, 'true'],
-      [{ ...existing, defaultInvitations: true }, {}, 'false'],
+      [{ ...existing, defaultInvitations: true }, {}, 'true'],
+      [{ ...existing, defaultInvitations: true }, { invitations: false }, 'false'],
+      [existing, {}, 'false'],
+      [created, {}, 'false'],
       [undefined, undefined, 'false'],
       [created, undefined, 'false'],
       [created, { invitations: true }, 'true'],
