@@ -870,7 +870,7 @@ export interface Methods {
     readonly code?: string | undefined;
     /** Only the events of this token name or `user:ID`. */
     readonly actor?: string | undefined;
-    /** Only the events of the user with this ID, including those of their address keys. */
+    /** Only the events of the user with this ID, including those of their API keys. */
     readonly user?: string | undefined;
     /** Only events of these types. Defaults to all except `link.clicked`. */
     readonly type?: ReadonlyArray<EventType> | undefined;

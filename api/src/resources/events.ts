@@ -67,7 +67,7 @@ export const eventOperations = {
         .string()
         .regex(/^[0-9a-f]{24}$/, 'must be a user ID')
         .optional()
-        .describe('Only the events of the user with this ID, including those of their address keys.'),
+        .describe('Only the events of the user with this ID, including those of their API keys.'),
       type: z
         .array(eventType)
         .optional()

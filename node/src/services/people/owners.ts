@@ -198,7 +198,7 @@ export class Owners {
     if (name.kind === 'user' && (!checksUser || (await users.isTaken(name.id, options)))) return literal;
     if (!(await this.#mayStayLiteral(text, people, use, options))) throw unresolved(text, people, viewer);
     const warning = `${problemOf(text, people, viewer)}, so it is a literal creator ID`;
-    return isPersonName(text) ? { ...literal, warning } : literal;
+    return isPersonName(text) || use !== 'filter' ? { ...literal, warning } : literal;
   }
 
   #found(person: User, use: OwnerUse): ResolvedOwner {

@@ -16,6 +16,19 @@ test('a transfer to a disabled person, and adding them to a team, warn that they
   expect(await setTeam()).not.toHaveProperty('warnings');
 });
 
+test('an address that owns links, but selects nobody, receives more only with a warning', async () => {
+  const { admin, singleSignOn } = await startPeople();
+  const url = 'https://example.com/';
+  const creatorId = 'bob@example.com';
+  expect(await admin.createLink({ body: { url, creatorId } })).not.toHaveProperty('warnings');
+  const ann = await singleSignOn({ groups: ['admins'] });
+  const { code } = await ann.createLink({ body: { url } });
+  const warned = { warnings: [`"${creatorId}" matches no person, so it is a literal creator ID`] };
+  expect(await ann.transferLink({ body: { code, creatorId } })).toMatchObject(warned);
+  expect(await ann.createLink({ body: { url, creatorId } })).toMatchObject(warned);
+  expect(await ann.setTeam({ name: 'sales', body: { members: [creatorId] } })).toMatchObject(warned);
+});
+
 test('a key for a team is listed as suspended while its holder is not a member', async () => {
   const { admin, invite, accept } = await startPeople();
   const invitation = await invite();
