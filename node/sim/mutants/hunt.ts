@@ -18,6 +18,7 @@ const checkedAtTheEnd: ReadonlySet<Invariant> = new Set([
   'durability',
   'batches',
   'events once',
+  'clicks reported',
   'link owners',
   'hot state is bounded',
   'erasure',
