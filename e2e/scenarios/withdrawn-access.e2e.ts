@@ -62,7 +62,7 @@ it('the restore of a backup revives nothing that was withdrawn later, unless it 
   await cluster.ready();
   expect(await restoreAndVisit(restore)).toEqual([false, false, false, false, false, true]);
   await expect(as(key.token).getSession()).rejects.toMatchObject({ status: 401 });
-  expect(await api.getUser({ id: userId })).toMatchObject({ status: 'disabled' });
+  expect(await api.getUser({ id: userId })).toMatchObject({ disabled: true });
   await expect(api.createLink({ body: { url: 'https://bad.example/' } })).rejects.toThrow('bad.example');
   await expect(api.createLink({ body: { url, code: 'menu' } })).rejects.toMatchObject({ status: 409 });
   expect(await admin('link trash')).toContain('menu');
