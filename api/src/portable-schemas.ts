@@ -92,7 +92,10 @@ function portable(given: JsonSchema, use: Use, schemas: Components): JsonSchema 
 /** Lists the values in the description instead. C# also needs this for the alternatives of a union. */
 function withoutEnum({ enum: values, ...schema }: JsonSchema): JsonSchema {
   if (values === undefined) return schema;
-  const list = `The values of this release are: ${values.filter((value) => value !== null).join(', ')}.`;
+  const list = `The values of this release are: ${values
+    .filter((value) => value !== null)
+    .map(String)
+    .join(', ')}.`;
   return { ...schema, description: [schema.description, list].join(' ').trim() };
 }
 

@@ -64,7 +64,7 @@ test('a viewer who shares a page learns why there is no form', async () => {
 test('pasted words do not become part of a destination unless the user says so', async () => {
   const page = await site.open();
   await signIn(page, adminToken);
-  const destinations = async () => (await site.api.searchLinks({ q: 'news.example' })).links.map(({ url }) => url);
+  const destinations = async () => (await site.api.searchLinks({ q: 'news.example' })).links.map((link) => link.url);
   await field(page, 'Long URL').fill('https://news.example/e via @someone');
   await press(page, 'Shorten');
   await expectText(page, 'Remove “via @someone”');

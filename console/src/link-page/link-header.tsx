@@ -152,7 +152,7 @@ function actionsOf(
 }
 
 /** Whether the browser may still have the redirect to the previous destination. Other responses are never cached. */
-function mayBeCached({ updatedAt = '', url, rules, hasPassword, confirmVisit }: Api.Link): boolean {
+function mayBeCached({ updatedAt, url, rules, hasPassword, confirmVisit }: Api.Link): boolean {
   const isRecent = Date.now() - Date.parse(updatedAt) < nodeSettings.redirectMaxAgeSeconds * 1000;
   return isRecent && !isAliasUrl(url) && rules === undefined && hasPassword !== true && confirmVisit !== true;
 }

@@ -17,7 +17,7 @@ const svgElements: ReadonlySet<unknown> = new Set(['text', 'title']);
 export function makeTextTranslatable(): void {
   const previous = options.vnode?.bind(options);
   options.vnode = (vnode) => {
-    if (typeof vnode.type === 'string' || vnode.type === Fragment) moveText(vnode as VNode<Props>);
+    if (typeof vnode.type === 'string' || vnode.type === Fragment) moveText(vnode);
     previous?.(vnode);
   };
 }

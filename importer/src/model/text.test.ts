@@ -36,11 +36,7 @@ test('UTF-16 without a byte order mark must be declared, and a mark overrides th
 test('with a declared encoding, invalid bytes reject their row', async () => {
   const file = bytesOf(`code,url,title\nb\u00E9,${url},\nc,${url}\u00E9,\nd,${url},\u00E9\n`);
   const { rows } = await readRows(file, { encoding: 'utf-8' });
-  expect(rows).toMatchObject([
-    { status: 'invalid' },
-    { status: 'invalid' },
-    { status: 'invalid' },
-  ]);
+  expect(rows).toMatchObject([{ status: 'invalid' }, { status: 'invalid' }, { status: 'invalid' }]);
 });
 
 test.each([

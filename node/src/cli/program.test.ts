@@ -11,7 +11,7 @@ describe('usage errors', () => {
     [[], 'usage: shortlink COMMAND'],
     [['lnk'], 'unknown command "lnk"; did you mean link?'],
     [['link'], 'link requires a subcommand: link create, link get'],
-    [['link', 'get'], 'missing argument CODE: the code of the link'],
+    [['link', 'history'], 'missing argument CODE: the code of the link'],
     [['link', 'get', 'a', 'b'], 'unexpected argument "b"'],
     [['link', 'get', 'a', '--outptu', 'json'], '--outptu: unknown option; did you mean output?'],
     [['api-key', 'limit', 'a'], '--requests-per-minute: is required'],

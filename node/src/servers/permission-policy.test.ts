@@ -53,6 +53,13 @@ const operations = [
     { creatorId: 'ann' },
     ['read creatorId=ann', 'read links=all'],
   ],
+  [
+    'GET links:find?externalId=a&creatorId=ann',
+    undefined,
+    LinksService.method.findLink,
+    { externalId: 'a', creatorId: 'ann' },
+    ['read links=all'],
+  ],
   ['GET links/a', undefined, LinksService.method.getLink, { code }, allowedBy.readLink],
   ['PATCH links/a', { url }, LinksService.method.updateLink, { code, url }, allowedBy.writeLink],
   ['DELETE links/a', undefined, LinksService.method.deleteLink, { code }, allowedBy.writeLink],

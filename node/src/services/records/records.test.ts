@@ -119,7 +119,7 @@ it('a list fails only if it needs the shard that is unavailable', async () => {
 });
 
 it('fails a batch of changes if the shard rejects one', async () => {
-  vi.spyOn(shards, 'write').mockResolvedValue([{ kind: 'revisionMismatch', actual: 1 }]);
+  vi.spyOn(shards, 'write').mockResolvedValue([{ kind: 'notFound' }]);
   const changes = changeRecords(fakeDependencies(shards), 'linkFlag', [{ id: 'a', value: undefined }], options);
-  await expect(changes).rejects.toMatchObject({ kind: 'preconditionFailed' });
+  await expect(changes).rejects.toMatchObject({ kind: 'notFound' });
 });

@@ -74,6 +74,7 @@ test.each(['disable', 'delete'])('%s revokes personal reports permanently, and l
   };
   const statusOf = async (token: string): Promise<number> =>
     (await api.request('POST', '/api/v1/shared-reports:read', { body: { token } })).status;
+  await api.request('PUT', '/api/v1/teams/ops', { token: adminToken, body: {} });
   const tokens = [
     await share(`user:${id}`),
     await share(),
