@@ -7,6 +7,9 @@ test.each([
   ['bücher.example:8443', 'https://bücher.example:8443'],
   ['http://example.com', 'http://example.com'],
   ['mailto:team@example.com', 'mailto:team@example.com'],
+  ['mailto:team@example.com?subject=Spring menu', 'mailto:team@example.com?subject=Spring menu'],
+  ['sms:+15550100?body=See https://example.com/', 'sms:+15550100?body=See https://example.com/'],
+  ['ftp://example.com/annual report.pdf', 'ftp://example.com/annual report.pdf'],
   ['team@example.com', 'team@example.com'],
   ['not a URL.', 'not a URL.'],
 ])('completes the typed text %j to %s', (typed, url) => expect(completeUrl(typed)).toBe(url));

@@ -5,6 +5,8 @@ import { InputError } from './error-text.ts';
 
 const linkify = new LinkifyIt({ fuzzyLink: false, fuzzyEmail: false, urlAuth: true });
 const urlStart = /^(?:https?:\/\/|www\.|(?:[a-z\d-]+\.)+[a-z]{2,}\/)/i;
+/** The text of a message or of an app's action often has spaces, and can quote another URL. */
+const otherScheme = /^(?!https?:)(?:[a-z][a-z\d+.-]*:\/\/|(?:mailto|sms):\S)/i;
 const bareAddress = /^[^\s/:@?#.]+(?:\.[^\s/:@?#.]+)+(?::\d+)?(?:[/?#]|$)/;
 
 /** Returns the URLs in a sentence, without its punctuation. */
@@ -29,6 +31,7 @@ export function splitUrls(text: string): string[] {
 }
 
 function urlsInLine(line: string): string[] {
+  if (otherScheme.test(line)) return [line];
   const words = line.split(/\s+/);
   if (words.every((word) => urlStart.test(word))) return words;
   if (words.length === 1 && (bareAddress.test(line) || /^[a-z][a-z\d+.-]*:(?!https?:)./i.test(line))) return words;
