@@ -27,7 +27,7 @@ async function startCaddy(cluster: TestCluster): Promise<(host: string) => Promi
   const options = ['local_certs', 'admin off', 'default_bind 127.0.0.1', `https_port ${port}`, `http_port ${httpPort}`];
   const env = {
     HOME: cluster.data,
-    CADDY_OPTIONS: options.join('\n'),
+    CADDY_OPTIONS: [...options, 'skip_install_trust'].join('\n'),
     CONSOLE_HOST: 'localhost',
     LINKS_HOST: 'go.test',
   };
