@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, test } from 'vitest';
-import { replaceInUrl, replacementOf } from './replace-destinations.ts';
+import { expect, test, vi } from 'vitest';
+import type { Link, Methods } from './api.gen.ts';
+import { applyEdit, replaceInUrl, replacementOf } from './replace-destinations.ts';
 
 test.each([
   ['a.example', 'b.example', 'http://a.example/x?u=a.example#y', 'http://b.example/x?u=a.example#y'],
@@ -47,4 +48,15 @@ test.each([
   'a.example/?x',
 ])('rejects %j', (text) => {
   expect(() => replacementOf('a.example', text)).toThrow(JSON.stringify(text));
+});
+
+test('an edit can require that the link is unused, but its undo does not', async () => {
+  const updateLink = vi.fn<Methods['updateLink']>().mockResolvedValue({ revision: 2 } as Link);
+  const api = { updateLink } as unknown as Methods;
+  const [before, after] = [{ url: 'https://a.example/' }, { url: 'https://b.example/' }];
+  await applyEdit(api, await applyEdit(api, { code: 'idle', revision: 1, before, after }, '2030-01-01'));
+  expect(updateLink.mock.calls.flat()).toEqual([
+    { code: 'idle', ifRevision: 1, ifUnusedSince: '2030-01-01', body: after },
+    { code: 'idle', ifRevision: 2, body: before },
+  ]);
 });

@@ -119,8 +119,9 @@ export function editOf(link: Link, wanted: Readonly<Destinations>): DestinationE
 export async function applyEdit(
   api: Methods,
   { code, revision, before, after }: DestinationEdit,
+  ifUnusedSince?: string,
 ): Promise<DestinationEdit> {
-  const link = await api.updateLink({ code, ifRevision: revision, body: after });
+  const link = await api.updateLink({ code, ifRevision: revision, ifUnusedSince, body: after });
   return { code, revision: link.revision, before: after, after: before };
 }
 

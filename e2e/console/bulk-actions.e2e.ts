@@ -123,3 +123,19 @@ test('Campaign changes the edited values of the selected links, and keeps the ot
   await expectText(page, 'Restored 2 links');
   expect(await urls()).toEqual([tagged('mail', 'spring26'), tagged('print', 'spring26')]);
 });
+
+test('Campaign skips a link that came into use after it was selected as unused', async () => {
+  await createMany('stale', 3);
+  const unusedSince = new Date(Date.now() + 1).toISOString();
+  const page = await site.open(`/?tag=stale&unused=${unusedSince}`);
+  await field(page, 'Select all').check();
+  await expectText(page, '3 selected');
+  await page.locator('.list-header').getByRole('button', { name: 'Campaign' }).click();
+  await page.getByRole('dialog').getByLabel('Campaign', { exact: true }).fill('archive');
+  await site.visit('stale1', userAgents.chrome);
+  const unused = async () => (await site.api.searchLinks({ tag: ['stale'], unusedSince })).links.length;
+  await eventually('the visit to be counted', async () => (await unused()) === 2);
+  await press(page, 'Change 3 links');
+  await expectText(page, 'Changed 2 links');
+  expect(await site.visit('stale1')).toBe(url);
+});

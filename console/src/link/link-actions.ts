@@ -16,7 +16,7 @@ import { lastRemoval } from './link-state.ts';
 import { warningsOf } from './variants.ts';
 
 /** `unusedSince` is set if a list showed the link as unused. */
-type ShownLink = Api.Link & { readonly unusedSince?: string | undefined };
+export type ShownLink = Api.Link & { readonly unusedSince?: string | undefined };
 
 /** Makes a write fail unless the link is still what the user saw. */
 function asShown({ code, revision, unusedSince }: ShownLink) {

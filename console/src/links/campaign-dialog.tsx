@@ -34,7 +34,11 @@ export function CampaignDialog({ links, onStart, onClose, children }: EditDialog
   const apply = (preset: UtmValues): void =>
     setChanges(Object.fromEntries(utmNames.map((name) => [name, preset[name] ?? changes[name]])));
   return (
-    <Dialog title={`Campaign of ${plural(links.length, 'link')}`} action={editAction(edits, onStart)} onClose={onClose}>
+    <Dialog
+      title={`Campaign of ${plural(links.length, 'link')}`}
+      action={editAction(links, edits, onStart)}
+      onClose={onClose}
+    >
       <UtmInputs presets={presets} fieldOf={fieldOf} onChange={change} />
       {presets.length > 0 && (
         <div>

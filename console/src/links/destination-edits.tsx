@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the dialogs that edit the destinations of the selected links have in common.
-import type { Api } from '@shortlink/client';
 import { examplesMax } from '@shortlink/client/link-examples.ts';
 import { applyEdit, changedUrls } from '@shortlink/client/replace-destinations.ts';
 import type { DestinationEdit } from '@shortlink/client/replace-destinations.ts';
@@ -8,31 +7,35 @@ import type { ComponentChildren, VNode } from 'preact';
 import { runSteps } from '../jobs/run-steps.ts';
 import type { Step } from '../jobs/run-steps.ts';
 import { appliedUpdate } from '../jobs/unknown-outcomes.ts';
+import type { ShownLink } from '../link/link-actions.ts';
 import { api } from '../state/api.ts';
 import { formatNumber, plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { readableUrl } from '../text/readable-url.ts';
 
 export interface EditDialogProps {
-  readonly links: readonly Api.Link[];
+  readonly links: readonly ShownLink[];
   readonly onStart: () => void;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
 
-/** Returns the action of a dialog. */
-export function editAction(edits: readonly DestinationEdit[], onStart: () => void) {
+/** Returns the action of a dialog. The links come from one list, which may have shown them as unused. */
+export function editAction(links: readonly ShownLink[], edits: readonly DestinationEdit[], onStart: () => void) {
   return {
     label: edits.length === 0 ? 'Change links' : `Change ${plural(edits.length, 'link')}`,
     isDisabled: edits.length === 0,
     run: async (): Promise<void> => {
       onStart();
-      void runSteps('Changed', edits.map(stepOf));
+      void runSteps(
+        'Changed',
+        edits.map((edit) => stepOf(edit, links[0]?.unusedSince)),
+      );
     },
   };
 }
 
-function stepOf(edit: DestinationEdit): Step {
+function stepOf(edit: DestinationEdit, unusedSince: string | undefined): Step {
   const { code, before, after } = edit;
   const revertStep = (undo: DestinationEdit): Step => ({
     code,
@@ -40,7 +43,7 @@ function stepOf(edit: DestinationEdit): Step {
   });
   return {
     code,
-    run: async () => revertStep(await applyEdit(api, edit)),
+    run: async () => revertStep(await applyEdit(api, edit, unusedSince)),
     findRevert: async () => {
       const link = await appliedUpdate(edit, after);
       return link && revertStep({ code, revision: link.revision, before: after, after: before });

@@ -23,7 +23,7 @@ export function ReplaceDialog({ links, onStart, onClose, children }: EditDialogP
     [links, from, to, includesVariant],
   );
   return (
-    <Dialog title="Replace in destinations" action={editAction(edits, onStart)} onClose={onClose}>
+    <Dialog title="Replace in destinations" action={editAction(links, edits, onStart)} onClose={onClose}>
       <Field
         label="Old address"
         hint="A host, optionally with a path. Subdomains do not match."
