@@ -208,10 +208,10 @@ test('a segment that is folded while its chunk is being divided does not return'
   expect(await clicks()).toEqual([1, 1, 1, 1]);
 });
 
-test('snapshots carry clicks, reports, former destinations, and the settings of links and domains', async () => {
+test('snapshots carry clicks and their events, reports, former destinations, and the settings of links and domains', async () => {
   const cluster = await startWithLinks({ nodes: 3, config: { compactEntries: 5 } });
   const { chunks, shards } = cluster;
-  const { visit, clicks } = clicksOn(cluster);
+  const { visit, clicks, reported } = clicksOn(cluster);
   const [code, url] = ['edited', 'https://example.com/first'];
   const domain = {
     name: 'go.example',
@@ -247,6 +247,8 @@ test('snapshots carry clicks, reports, former destinations, and the settings of 
     read(shard, operations, { ...timeout, consistency: 'stale', node: engine.nodeId }),
   );
   expect([await clicks(), await reportOn(cluster)]).toEqual([[1, 1, 1, 1], report]);
+  expect(await reported(), 'from the index').toEqual([1, 1]);
+  expect(await reported(links[1]?.code), 'from the records of a link').toEqual([0, 1]);
   const result = await cluster.read({ type: 'link', code });
   const found = await chunks.atRest(withFormerUrls(shards, result?.kind === 'link' ? [result.link] : [], linearizable));
   expect(found).toMatchObject([
