@@ -45,7 +45,7 @@ async function start(options: Partial<ChunkClusterOptions> = {}) {
     await chunks.until('a checkpoint', () => chunks.cluster.nowMs > untilMs);
     return chunks.cluster.nowMs;
   };
-  const records = (kind: 'sharedReport' | 'webhook' | 'seriesHead' | 'clickRow' | 'linkPurge') =>
+  const records = (kind: 'sharedReport' | 'webhook' | 'seriesHead' | 'clickRow' | 'linkPurge' | 'externalId') =>
     newRecordStore(cluster.dependencies, { kind, encode: utf8, decode: (bytes) => Buffer.from(bytes).toString() });
   return {
     ...services,
@@ -329,6 +329,19 @@ it('with reusable codes, a block reserves a later one', async () => {
   await expect(restored.create('menu')).rejects.toMatchObject({ kind: 'conflict' });
   await restored.run(restored.links.setBlocked('menu', false, timeout));
   expect(await restored.run(restored.links.restore('menu', timeout))).toMatchObject({ url, disabled: false });
+});
+
+it('a purge that is carried over also erases the record of the external ID, in any shard', async () => {
+  const old = await start();
+  await old.cluster.complete(splitAt(1, 'm'));
+  const codes = ['a1', 'a2', 'a3', 'z1', 'z2', 'z3'];
+  for (const code of [...codes, 'kept']) await old.run(old.links.create({ code, url, externalId: code }, timeout));
+  await old.backUp('first');
+  for (const code of codes) await old.run(old.links.purge(code, timeout));
+  await old.settle();
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  const { records } = await restored.run(restored.records('externalId').list({ limit: 10 }, linearizable));
+  expect(records).toMatchObject([{ value: expect.stringContaining('"kept"') }]);
 });
 
 it('a link that was purged does not return from a cluster that an exact restore has given it back to', async () => {

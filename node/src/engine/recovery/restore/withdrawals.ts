@@ -18,7 +18,7 @@ import type { ShardTarget } from './restore-shard.ts';
 import type { Change, WithdrawalKind } from './row-changes.ts';
 import { rowsOfState } from './state-rows.ts';
 import { accessChanges } from './withdrawn-access.ts';
-import { linkChanges } from './withdrawn-links.ts';
+import { forgottenIds, linkChanges } from './withdrawn-links.ts';
 
 export interface WithdrawnList {
   readonly count: number;
@@ -88,7 +88,10 @@ export async function findWithdrawals(
     hosts,
     removedLinks: tally.removedLinks,
     map: withLostHosts(bans.length === 0 ? map : { ...map, bans: [...(map.bans ?? []), ...bans] }, hosts ?? []),
-    changesOf,
+    async *changesOf(shard) {
+      yield* changesOf(shard);
+      yield* forgottenIds(restored, shard.info, tally.purged);
+    },
   };
 }
 
@@ -104,11 +107,13 @@ function laterBans(restored: ClusterMap, newer: readonly ClusterMap[]): readonly
 
 class Tally {
   readonly lists: Partial<Record<WithdrawalKind, { count: number; readonly items: string[] }>> = {};
+  readonly purged = new Set<string>();
   removedLinks = 0;
 
   add({ listed, removesLink = false }: Omit<Change, 'rows'>): void {
     if (removesLink) this.removedLinks++;
     for (const { kind, item } of listed) {
+      if (kind === 'purges') this.purged.add(item);
       const list = (this.lists[kind] ??= { count: 0, items: [] });
       if (list.count++ < listedMax) list.items.push(item);
     }

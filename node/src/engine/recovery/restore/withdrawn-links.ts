@@ -2,7 +2,7 @@
 // Finds what newer states have withdrawn from the links of a restored shard: blocks, passwords, used visits and purges.
 // A link that only a newer state has is restored as a deleted link, which reserves its code and lets its owner undelete it.
 import { defined } from '@shortlink/common/assert.ts';
-import { emptyBytes, equalBytes } from '@shortlink/common/bytes.ts';
+import { emptyBytes, equalBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { afterPurge, decodeEvent, encodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { individualCause, withBlock } from '../../../core/statemachine/rows/link-block.ts';
@@ -258,4 +258,26 @@ function purgeMarker({ id, values: [before] }: AlignedRow): Change {
     listed: [{ kind: 'purges', item: id }],
     rows: (revision) => [changedRecord({ table: 'linkPurge', id, before }, marker, revision)],
   };
+}
+
+/** Removes purged links from the records of their external IDs, which can be in any shard. */
+export async function* forgottenIds(
+  restored: StateRows,
+  shard: Span,
+  purged: ReadonlySet<string>,
+): AsyncGenerator<readonly Change[]> {
+  if (purged.size === 0) return;
+  for await (const rows of alignRows([tableRows(restored, 'externalId', shard)])) {
+    yield rows.flatMap(({ id, values: [before] }): Change | never[] => {
+      const record = decodeRecordRow(before);
+      const entries = record ? (JSON.parse(fromUtf8(record.value)) as readonly Pick<Link, 'code'>[]) : [];
+      const kept = entries.filter(({ code }) => !purged.has(code));
+      if (kept.length === entries.length) return [];
+      const content = kept.length === 0 ? undefined : { value: utf8(JSON.stringify(kept)), expiresAtMs: undefined };
+      return {
+        listed: [],
+        rows: (revision) => [changedRecord({ table: 'externalId', id, before }, content, revision)],
+      };
+    });
+  }
 }
