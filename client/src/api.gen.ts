@@ -3077,7 +3077,7 @@ export interface MergeResult {
   /** What moves to the user. Only in the response to a request without a cursor. */
   readonly holdings?: Holdings;
   readonly movedLinks: number;
-  /** Blocked and deleted links. Repeat the merge after unblocking or restoring them. */
+  /** Links that are blocked or deleted, or whose external ID the person already uses. Change that, and repeat the merge. */
   readonly skippedLinks: number;
   /** The effects on roles, sessions, keys and reports. */
   readonly warnings?: ReadonlyArray<string>;

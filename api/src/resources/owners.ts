@@ -119,7 +119,7 @@ export const ownerOperations = {
             .describe('What moves to the user. Only in the response to a request without a cursor.'),
           movedLinks: natural,
           skippedLinks: natural.describe(
-            'Blocked and deleted links. Repeat the merge after unblocking or restoring them.',
+            'Links that are blocked or deleted, or whose external ID the person already uses. Change that, and repeat the merge.',
           ),
           warnings: z.array(z.string()).optional().describe('The effects on roles, sessions, keys and reports.'),
           nextCursor: z.string().optional(),

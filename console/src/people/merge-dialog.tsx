@@ -127,7 +127,10 @@ function MergeDialog({ person, from, other, onClose }: Merge & { readonly onClos
   const preview = usePreview(async (signal) => api.mergeUser({ id, body: { from, dryRun: true } }, { signal }));
   const run = async (): Promise<void> => {
     const { user, movedLinks, skippedLinks } = await mergePeople(api, { id, from }, setMoved);
-    const skipped = skippedLinks > 0 ? `. ${plural(skippedLinks, 'blocked or deleted link')} did not move` : '';
+    const skipped =
+      skippedLinks > 0
+        ? `. ${plural(skippedLinks, 'link')} did not move (blocked, deleted or duplicate external ID)`
+        : '';
     showToast({
       text: `Merged ${user.name}, and moved ${plural(movedLinks, 'link')}${skipped}`,
       isError: skippedLinks > 0,

@@ -14,7 +14,7 @@ export async function checkLinks(world: World, intent: Intent): Promise<void> {
   const { connection, links } = world;
   links.domains = (await connection.asRoot('listDomains')).domains;
   await readLinks(world, intent);
-  await checkExternalIds(world, intent);
+  await checkExternalIds(world);
   for (const host of links.domains.flatMap(hostsOf)) gainHost(world, intent, host);
   const publicUrl = new URL(world.settings.publicUrl);
   if (publicUrl.pathname === '/') gainHost(world, intent, publicUrl.host);
@@ -115,14 +115,12 @@ async function readLinks(world: World, intent: Intent): Promise<void> {
 }
 
 /** An owner's ID belongs to one link, which a lookup returns. The ID of a deleted link finds nothing. */
-async function checkExternalIds(world: World, intent: Intent): Promise<void> {
+async function checkExternalIds(world: World): Promise<void> {
   for (const link of world.links.all) {
     const { externalId, creatorId } = link.fields;
-    const holders = externalId === undefined ? [] : world.links.withId(creatorId, externalId);
-    const isShared = !link.isDeleted && holders.length > 1;
-    world.require(!isShared || link.sharesId === true || intent.joinsOwners, `${link.code} shares its external ID`);
-    link.sharesId = isShared;
     if (externalId === undefined) continue;
+    const holders = world.links.withId(creatorId, externalId);
+    world.require(holders.length <= 1, `${link.code} shares its external ID`);
     const { status, body } = await world.connection.call(root, 'findLink', { externalId, creatorId });
     const isRight = holders.length === 0 ? status === 404 : holders.some(({ code }) => code === body.code);
     world.require(isRight, `the lookup of the external ID of ${link.code} is wrong, with status ${status}`);

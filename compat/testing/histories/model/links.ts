@@ -20,8 +20,6 @@ export interface Link {
   isDeleted: boolean;
   /** Whether it had to redirect after the last step. */
   wasActive: boolean;
-  /** Set while a merge has left it with the external ID of another link of its owner. */
-  sharesId?: boolean;
   /** The person who must own it. */
   entry?: Entry | undefined;
   /** Stays set until a step lifts the block, whatever the export says. */
@@ -83,6 +81,13 @@ export class Links {
     return this.all.filter(
       ({ isDeleted, fields }) => !isDeleted && fields.creatorId === creatorId && fields.externalId === externalId,
     );
+  }
+
+  /** Whether another of `among` has the link's external ID, so that only one of them can move to a common owner. */
+  hasRival(link: Link, among: Iterable<Link>): boolean {
+    const { externalId } = link.fields;
+    const isRival = (one: Link): boolean => one !== link && !one.isDeleted && one.fields.externalId === externalId;
+    return externalId !== undefined && [...among].some(isRival);
   }
 
   aliasesOf(link: Link): readonly Link[] {

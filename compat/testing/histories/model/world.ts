@@ -51,8 +51,6 @@ export class Intent {
   readonly resolved = new Set<Link>();
   /** The links that may get another owner. */
   readonly moved = new Set<Link>();
-  /** Whether two IDs of one person become one, which moves links regardless of their external IDs. */
-  joinsOwners = false;
   /** The person who must own the links that the step creates or moves. */
   recipient: Entry | undefined;
   /** The warnings of the responses, and the IDs of the access that they list as remaining. */

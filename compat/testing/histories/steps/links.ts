@@ -89,7 +89,7 @@ async function createWithId(turn: Turn): Promise<void> {
 
 /** The request has no code, so a second link would have a new one. */
 async function repeatCreate(turn: Turn): Promise<void> {
-  const { code, fields } = turn.link((one) => exists(one) && one.fields.externalId !== undefined && !one.sharesId);
+  const { code, fields } = turn.link((one) => exists(one) && one.fields.externalId !== undefined);
   const { url, creatorId, externalId = '' } = fields;
   const domain = domainOf(code);
   const { body } = await turn.send({

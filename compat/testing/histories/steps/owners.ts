@@ -102,10 +102,10 @@ async function merge(turn: Turn): Promise<void> {
   if (source.isInTeam || people.accessOf(human).some(({ isInTeam }) => isInTeam)) admitToTeam(turn, human);
   for (const one of people.actingAs(survivor)) Object.assign(one, { permissions, isBanned });
   turn.intent.recipient = survivor;
-  turn.intent.joinsOwners = true;
+  for (const link of links.all) if (people.owners.get(link.fields.creatorId) === human) turn.intent.moved.add(link);
   for (const link of links.all) {
-    if (people.owners.get(link.fields.creatorId) === human) turn.intent.moved.add(link);
-    if (link.entry === source) link.entry = isLive(link, nowMs) && !link.fields.blocked ? survivor : undefined;
+    const moves = isLive(link, nowMs) && !link.fields.blocked && !links.hasRival(link, turn.intent.moved);
+    if (link.entry === source) link.entry = moves ? survivor : undefined;
   }
 }
 

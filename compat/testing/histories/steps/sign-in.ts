@@ -43,10 +43,11 @@ async function invite(turn: Turn): Promise<void> {
     const owner = people.owners.get(fields.creatorId);
     return owner === human || (owner?.entries.length === 0 && human.predecessors.includes(owner));
   });
-  if (body.adopted) turn.intent.joinsOwners = true;
   if (body.adopted) for (const link of unclaimed) turn.intent.moved.add(link);
   if (adopt ?? body.adoptable === undefined)
-    for (const link of unclaimed) if (link.wasActive && link.fields.creatorId === human.address) link.entry = entry;
+    for (const link of unclaimed)
+      if (link.wasActive && link.fields.creatorId === human.address && !links.hasRival(link, unclaimed))
+        link.entry = entry;
   turn.intent.recipient = entry;
   await acceptInvitation(turn, entry, body.token);
 }

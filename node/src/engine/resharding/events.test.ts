@@ -48,6 +48,7 @@ const kinds = [
   'linkAlias',
   'aliasScan',
   'externalId',
+  'eventPurge',
 ] as const;
 
 function storesOf({ dependencies }: ReshardingCluster) {

@@ -5,8 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { attributeProblem } from '@shortlink/common/link-attributes.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { currentMap } from '../shared/find-shard.ts';
-import { areAliasesRecorded } from './aliases/alias-scan.ts';
+import { unscannedError } from './external-ids/id-claims.ts';
 import { useIdRecords } from './external-ids/id-records.ts';
 import type { IdRecord, KeptLink, OwnedId } from './external-ids/id-records.ts';
 import { anonymousCreatorId, checkCreatorId } from './fields/link-fields.ts';
@@ -26,9 +25,10 @@ export async function findByExternalId(
 ): Promise<KeptLink> {
   const creatorId = given ?? options.actor?.creatorId ?? anonymousCreatorId;
   if ((options.ifCreator ?? creatorId) === creatorId) {
+    const unscanned = await unscannedError(dependencies, options);
     const found = (await readIdRecord(dependencies, { creatorId, externalId }, options)).current();
     if (found !== undefined) return found;
-    await requireRecordedIds(dependencies, options);
+    if (unscanned !== undefined) throw unscanned;
   }
   throw new ServiceError('notFound', `the owner "${creatorId}" has no link with the external ID "${externalId}"`);
 }
@@ -45,11 +45,4 @@ export async function readIdRecord(
   if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'externalId' });
   const [record] = await useIdRecords(dependencies, [{ creatorId, externalId }], { deadlineMs }, (one) => one);
   return defined(record, 'record of an ID');
-}
-
-/** After a restore, a record can be older than its link until the scan has passed that link. @throws ServiceError */
-export async function requireRecordedIds(dependencies: ServiceDependencies, options: CallOptions): Promise<void> {
-  if (currentMap(dependencies.shards).policy.rebuilt === undefined) return;
-  if (await areAliasesRecorded(dependencies, options)) return;
-  throw new ServiceError('unavailable', 'the restored cluster is still indexing its external IDs; try again later');
 }

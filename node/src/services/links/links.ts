@@ -13,6 +13,7 @@ import type { CommandResult } from '../../core/statemachine/results/command-resu
 import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
 import type { Link } from '../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../ports/shards.ts';
+import { areAliasesRecorded } from '../records/scan-progress.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
 import { clientKey } from '../shared/idempotency-keys.ts';
@@ -22,7 +23,6 @@ import { aliasWarnings, stopsAliases } from './aliases/affected-aliases.ts';
 import type { StoppingFields } from './aliases/affected-aliases.ts';
 import { recordedAliases } from './aliases/alias-records.ts';
 import type { RecordedAliases } from './aliases/alias-records.ts';
-import { areAliasesRecorded } from './aliases/alias-scan.ts';
 import { targetStatuses } from './aliases/alias-targets.ts';
 import { recordWritten } from './external-ids/id-claims.ts';
 import type { KeptLink } from './external-ids/id-records.ts';

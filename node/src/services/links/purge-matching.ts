@@ -8,14 +8,16 @@ import type { Link } from '../../core/statemachine/rows/link.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { LinkFilter } from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
+import { UnfinishedPurge } from '../events/link-events.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import { aliasWarnings } from './aliases/affected-aliases.ts';
 import type { AliasDependencies } from './aliases/affected-aliases.ts';
+import { unscannedError } from './external-ids/id-claims.ts';
 import { anonymousCreatorId, checkCreatorId } from './fields/link-fields.ts';
 import { tagFilter } from './fields/link-filters.ts';
-import { readIdRecord, requireRecordedIds } from './find-by-id.ts';
+import { readIdRecord } from './find-by-id.ts';
 import { listAcrossShards } from './link-pages.ts';
 import { purgeLink, remainingCopies } from './retention/purge-link.ts';
 import type { Purged } from './retention/purge-link.ts';
@@ -97,7 +99,11 @@ export async function purgeMatching(
       const onlyIf = (link: Link): boolean => matches(link) && mayPurge(link);
       if (query.dryRun === true || (await purgeLink(context, code, { ...options, onlyIf }))) codes.add(code);
     };
-    await Promise.all(some.map(purge));
+    const results = await Promise.allSettled(some.map(purge));
+    const failures = results.filter((result) => result.status === 'rejected');
+    for (const { reason } of failures) if (!(reason instanceof UnfinishedPurge)) throw reason;
+    // The same cursor continues the unfinished purges.
+    if (failures.length > 0) break;
     // Purged links leave the page, so reading it again yields the rest.
     if (some.length === wanted.length) cursor = next;
   }
@@ -130,7 +136,8 @@ function selectionOf(context: PurgeContext, query: PurgeQuery, creatorId: string
     return {
       matches: (link) => link.creatorId === creatorId && link.externalId === externalId.trim(),
       page: async () => {
-        await requireRecordedIds(context, options);
+        const unscanned = await unscannedError(context, options);
+        if (unscanned !== undefined) throw unscanned;
         const record = await readIdRecord(context, { creatorId, externalId }, options);
         return { links: record.links().map(({ link }) => link), next: undefined };
       },

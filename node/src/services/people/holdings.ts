@@ -14,6 +14,7 @@ import { findReports, reportStore } from '../shared-reports/storage/report-recor
 import type { StoredReport } from '../shared-reports/storage/report-records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { WebhookRecords } from '../webhooks/webhook-records.ts';
 import { creatorIdIn, isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { directoryAt } from './directory.ts';
@@ -185,9 +186,17 @@ export async function moveHoldings(
       (report) => (report && isFormer(report.value.creatorId) ? { ...report.value, creatorId } : undefined),
       { ...options, expiryOf: () => expiresAtMs },
     );
+  const webhooks = new WebhookRecords(services);
+  if ((await webhooks.list(options)).some((one) => isFormer(one.creatorId)))
+    await webhooks.modify(options, (all) =>
+      all.map((one) => (isFormer(one.creatorId) ? { ...one, creatorId, version: one.version + 1 } : one)),
+    );
 }
 
-/** Returns whether the link moved. A blocked or deleted link cannot change, and another request may have moved it. */
+/**
+ * Returns whether the link moved. A blocked or deleted link cannot change, the person may have another link with its
+ * external ID, and another request may have moved it.
+ */
 export async function moveLink(
   { links }: OwnerServices,
   { code, creatorId }: { readonly code: string; readonly creatorId: string },
@@ -198,7 +207,9 @@ export async function moveLink(
     await links.transfer(code, creatorIdOf(user), { deadlineMs, actor, ifCreator: creatorId, isSamePerson: true });
     return true;
   } catch (error) {
-    if (error instanceof ServiceError && ['linkBlocked', 'notFound', 'gone'].includes(error.kind)) return false;
+    if (!(error instanceof ServiceError)) throw error;
+    if (error.kind === 'conflict' && error.field === 'externalId') return false;
+    if (['linkBlocked', 'notFound', 'gone'].includes(error.kind)) return false;
     throw error;
   }
 }

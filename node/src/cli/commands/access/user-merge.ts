@@ -65,8 +65,12 @@ export const userMerge = command({
       () => `merged ${from} into ${user.name} (${user.id}), and moved ${counted(movedLinks, 'link')}`,
     );
     if (skippedLinks === 0) return;
-    const advice = `unblock or restore them, and run shortlink user merge ${shellWord(from)} --into ${shellWord(id)}`;
-    printWarnings(io, { warnings: [`${counted(skippedLinks, 'blocked or deleted link')} did not move; ${advice}`] });
+    const advice = `change that, and run shortlink user merge ${shellWord(from)} --into ${shellWord(id)}`;
+    printWarnings(io, {
+      warnings: [
+        `${counted(skippedLinks, 'link')} did not move (blocked, deleted or duplicate external ID); ${advice}`,
+      ],
+    });
   },
 });
 

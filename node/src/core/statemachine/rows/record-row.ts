@@ -37,6 +37,7 @@ export const recordKinds = {
   unknownCodes: 35,
   dismissal: 36,
   event: 40,
+  eventPurge: 41,
   webhook: 50,
   webhookCursor: 51,
   scimUser: 70,

@@ -138,6 +138,22 @@ test('a ban follows, links move in pages, and a blocked link moves once it is un
   expect(await statusOf(account.key.createLink({ body: { url } }))).toBe(200);
 });
 
+test('a merge moves the webhooks of an owner, and skips a link until its external ID is free', async () => {
+  const { admin, invited, account } = await startDuplicates();
+  const [externalId, creatorId] = ['order-1', `user:${invited.id}`];
+  for (const code of ['invited', 'account']) await admin.updateLink({ code, body: { externalId } });
+  for (const owner of [`user:${account.id}`, 'app'])
+    await admin.createWebhook({ body: { url: 'https://receiver.invalid/', creatorId: owner } });
+  const request = { id: invited.id, body: { from: account.id } };
+  expect(await admin.mergeUser(request)).toMatchObject({ movedLinks: 0, skippedLinks: 1 });
+  expect((await admin.listLinks({ creatorId })).links).toMatchObject([{ code: 'invited' }]);
+  expect(new Set((await admin.listWebhooks()).webhooks.map((one) => one.creatorId))).toEqual(
+    new Set([creatorId, 'app']),
+  );
+  await admin.updateLink({ code: 'account', body: { externalId: 'order-2' } });
+  expect(await admin.mergeUser(request)).toMatchObject({ movedLinks: 1, skippedLinks: 0 });
+});
+
 test('a merge is rejected if it could restore withdrawn access or lock out its caller', async () => {
   const { admin, invited, account, singleSignOn, id } = await startDuplicates();
   const request = { id, body: { from: account.id } };

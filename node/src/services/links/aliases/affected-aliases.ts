@@ -5,12 +5,12 @@ import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
+import { areAliasesRecorded } from '../../records/scan-progress.ts';
 import type { SearchService } from '../../search/search.ts';
 import { codeList } from '../../shared/code-list.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { recordedAliases } from './alias-records.ts';
-import { areAliasesRecorded } from './alias-scan.ts';
 import { targetCodeOf } from './alias-targets.ts';
 
 export interface AliasDependencies extends ServiceDependencies {

@@ -4,12 +4,13 @@ import { expect, test, vi } from 'vitest';
 import { newChangeService } from '../../changes/changes.ts';
 import { newImportLinks } from '../../import-export/import-links.ts';
 import { listRecords } from '../../records/records.ts';
+import { areAliasesRecorded } from '../../records/scan-progress.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { createAtLevel } from '../../testing/recorded-links.ts';
 import { newLinksService } from '../links.ts';
 import { recordAliases } from './alias-records.ts';
-import { AliasScan, areAliasesRecorded } from './alias-scan.ts';
+import { AliasScan } from './alias-scan.ts';
 
 const url = 'https://example.com/';
 const alias = 'alias-of:menu';

@@ -5,41 +5,17 @@
 // IDs, which a restore can also leave without records.
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
-import { hasFields, isCount, isFlag, isOptional, isText } from '@shortlink/common/shape.ts';
 import { readWithin } from '../../../ports/deadline.ts';
-import type { CallOptions, Shards } from '../../../ports/shards.ts';
-import { jsonRecords } from '../../records/json-records.ts';
 import { newRecordStore, unlessChanged } from '../../records/records.ts';
+import { progressId, progressRecords } from '../../records/scan-progress.ts';
+import type { Progress } from '../../records/scan-progress.ts';
 import { readStates } from '../../shared/code-holders.ts';
-import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import type { JobTools } from '../../shared/leader-jobs.ts';
 import { recordExternalIds } from '../external-ids/id-claims.ts';
 import { recordAliases } from './alias-records.ts';
-
-interface Progress {
-  /** The cluster's restore count. Any other count restarts the scan. */
-  readonly rebuilds: number;
-  /** The last code that was scanned. Undefined once the scan has reached the end. */
-  readonly after?: string | undefined;
-  /** In a cluster that was formed without alias records, set until the links of the first `settleMs` are scanned again. */
-  readonly startedAtMs?: number | undefined;
-  /** Whether the scan has reached the end once. */
-  readonly isComplete: boolean;
-}
-
-const progressRecords = jsonRecords(
-  'aliasScan',
-  hasFields<Progress>({
-    rebuilds: isCount,
-    after: isOptional(isText),
-    startedAtMs: isOptional(isCount),
-    isComplete: isFlag,
-  }),
-);
-const progressId = 'scan';
 
 /** For this long after the first scan starts, a node with an outdated map may write an alias without a record. */
 const settleMs = 60_000;
@@ -50,20 +26,6 @@ const followerIntervalMs = 10_000;
 const linksPerPage = 1000;
 const pagesPerRound = 50;
 const timeoutMs = 30_000;
-
-/** For each client of the shards, the restore count whose scan is complete. It then need not be read again. */
-const completeRebuilds = new WeakMap<Shards, number>();
-
-/** Returns false while the scan after an upgrade or a restore has not finished. @throws ServiceError */
-export async function areAliasesRecorded(dependencies: ServiceDependencies, options: CallOptions): Promise<boolean> {
-  const { shards } = dependencies;
-  const { policy } = currentMap(shards);
-  const rebuilds = policy.rebuilt?.count ?? 0;
-  if (rebuilds === policy.aliasRecordRebuilds || rebuilds === completeRebuilds.get(shards)) return true;
-  const stored = await newRecordStore(dependencies, progressRecords).get(progressId, linearizable(options));
-  if (stored?.value.isComplete === true) completeRebuilds.set(shards, stored.value.rebuilds);
-  return rebuilds === completeRebuilds.get(shards);
-}
 
 export class AliasScan {
   readonly #tools: ServiceDependencies & JobTools;

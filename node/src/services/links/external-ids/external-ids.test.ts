@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
+import { compareBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { eventSuffix } from '../../../core/statemachine/rows/event-row.ts';
+import { recordIdOf } from '../../../core/statemachine/rows/record-row.ts';
 import { newChangeService } from '../../changes/changes.ts';
 import { newImportLinks } from '../../import-export/import-links.ts';
 import type { ImportOptions } from '../../import-export/import-plan.ts';
 import type { ImportedLink } from '../../import-export/imported-link.ts';
 import { changeRecords } from '../../records/record-batches.ts';
 import { listRecords } from '../../records/records.ts';
+import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
+import { linkSeries } from '../../shared/link-series.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { memorySearch } from '../../testing/memory-search.ts';
 import { AliasScan } from '../aliases/alias-scan.ts';
@@ -151,15 +156,14 @@ describe('a change', () => {
     expect(await find()).toBe(first.code);
   });
 
-  test('of the owner moves the ID, and only a merge can duplicate it', async () => {
+  test('of the owner moves the ID, and cannot duplicate it, even in a merge', async () => {
     const [own, bobs] = [await create(), await create({ creatorId: 'bob' })];
     await expect(links.transfer(bobs.code, 'app', options)).rejects.toMatchObject(conflict);
     await links.transfer(bobs.code, 'eve', options);
     expect(await find(externalId, 'eve')).toBe(bobs.code);
     await expect(find(externalId, 'bob')).rejects.toMatchObject({ kind: 'notFound' });
-    await links.transfer(bobs.code, 'app', { ...options, isSamePerson: true });
+    await expect(links.transfer(bobs.code, 'app', { ...options, isSamePerson: true })).rejects.toMatchObject(conflict);
     expect(await find()).toBe(own.code);
-    expect((await links.purgeMatching({ externalId, creatorId: 'app' }, options)).codes).toHaveLength(2);
   });
 
   test('in a transaction claims the ID', async () => {
@@ -214,8 +218,9 @@ test('concurrent and interrupted writes leave at most one link with an ID, and a
   );
 });
 
-test('after a restore, a lookup waits for the scan to record a link whose record is older', async () => {
+test('after a restore, lookups and claims wait for the scan to record a link whose record is older', async () => {
   const { code } = await create();
+  await create({ code: 'plain', externalId: undefined });
   const records = await listRecords(dependencies, 'externalId', { limit: 10 }, options);
   await changeRecords(
     dependencies,
@@ -223,7 +228,15 @@ test('after a restore, a lookup waits for the scan to record a link whose record
     records.map(({ id }) => ({ id, value: undefined })),
     options,
   );
+  const recorded = await create({ externalId: 'recorded' });
   shards.rebuilt = { origin: 'first', count: 1 };
+  expect((await create({ externalId: 'recorded' })).code).toBe(recorded.code);
+  for (const write of [
+    async () => create(),
+    async () => links.update('plain', { externalId }, options),
+    async () => importRows([{ url, externalId }]),
+  ])
+    await expect(write()).rejects.toThrow('still indexing');
   await expect(find()).rejects.toMatchObject({ kind: 'unavailable' });
   await expect(links.purgeMatching({ externalId }, options)).rejects.toMatchObject({ kind: 'unavailable' });
   await new AliasScan({
@@ -231,7 +244,7 @@ test('after a restore, a lookup waits for the scan to record a link whose record
     timers: { after: () => () => {} },
     onError: () => expect.unreachable(),
   }).round();
-  expect(await find()).toBe(code);
+  expect([await find(), (await create()).code]).toEqual([code, code]);
   await expect(find('other')).rejects.toMatchObject({ kind: 'notFound' });
 });
 
@@ -268,6 +281,51 @@ describe('a purge', () => {
     for (const code of codes) await expect(links.history(code, options)).rejects.toMatchObject({ kind: 'gone' });
     expect((await purge({ externalId })).codes).toEqual([]);
     expect(await codesOf('bob')).toHaveLength(1);
+  });
+
+  test('of a link with more click events than a request can delete or read continues with its cursor', async () => {
+    const link = await create({ reportClicks: true });
+    const reports = Array.from({ length: 3000 }, (_, i) => {
+      return {
+        id: `v${String(i).padStart(20, '0')}`,
+        series: linkSeries(link),
+        creatorId: 'app',
+        externalId,
+        count: 1,
+        atMs: 0,
+      };
+    });
+    const shard = shardOfCode(currentMap(shards), link.code);
+    for (let i = 0; i < 30; i++) {
+      const events = { keepMs: 86_400_000, reports: reports.slice(100 * i, 100 * (i + 1)) };
+      const batch = { writer: 'node', sequence: i + 1, earlier: [], slotMs: 0, segments: [], coldLookups: [] };
+      await shards.write(shard, [{ type: 'appendClicks', ...batch, events }], options);
+    }
+    // A page has 500 rows, including tombstones, and takes 600 ms of a request's second.
+    let nowMs = 0;
+    const read = shards.read.bind(shards);
+    const pages = reports.filter((_, i) => i % 500 === 499).map(({ id }) => eventSuffix(link.code, id));
+    vi.spyOn(shards, 'read').mockImplementation(async (id, operations, call) => {
+      const [first] = operations;
+      const isClicks = first?.type === 'storedRecords' && compareBytes(first.gte, eventSuffix(link.code, 'v')) >= 0;
+      const last = isClicks ? pages.find((key) => compareBytes(key, first.gte) >= 0) : undefined;
+      if (!isClicks || last === undefined) return read(id, operations, call);
+      nowMs += 600;
+      const results = await read(id, [{ ...first, lt: keyAfter(last) }], call);
+      return results.map((page) => (page.kind === 'records' ? { ...page, next: recordIdOf(last) } : page));
+    });
+    dependencies = { ...dependencies, clock: { ...dependencies.clock, monotonicMs: () => nowMs } };
+    const codes: (readonly string[])[] = [];
+    for (let cursor: string | undefined; codes.length === 0 || (cursor !== undefined && codes.length < 10);) {
+      const page = await newNode().purgeMatching({ externalId, cursor }, { deadlineMs: nowMs + 1000, actor: app });
+      codes.push(page.codes);
+      cursor = page.nextCursor;
+    }
+    expect(codes).toEqual([[], [], [], [], [], [], [link.code]]);
+    vi.restoreAllMocks();
+    const left = await listRecords(dependencies, 'event', { limit: 100 }, options);
+    expect(left.filter(({ id }) => id.includes('\0v'))).toEqual([]);
+    expect(await listRecords(dependencies, 'eventPurge', { limit: 1 }, options)).toEqual([]);
   });
 
   test.each(['with', 'without'])('by tag erases every page %s the search index', async (how) => {

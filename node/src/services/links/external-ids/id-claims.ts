@@ -3,7 +3,9 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
+import { areAliasesRecorded } from '../../records/scan-progress.ts';
 import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { claimMs, useIdRecords } from './id-records.ts';
 import type { IdRecord, OwnedId } from './id-records.ts';
@@ -27,6 +29,20 @@ export function claimPending(externalId: string): ServiceError {
 }
 
 /**
+ * After a restore, a record can be older than its link until the scan has passed that link. Meanwhile, this returns the
+ * error for an ID that seems to be free. Call it before reading the record. @throws ServiceError
+ */
+export async function unscannedError(
+  dependencies: ServiceDependencies,
+  options: CallOptions,
+): Promise<ServiceError | undefined> {
+  if (currentMap(dependencies.shards).policy.rebuilt === undefined) return undefined;
+  if (await areAliasesRecorded(dependencies, options)) return undefined;
+  const message = 'the restored cluster is still indexing its external IDs; try again later';
+  return new ServiceError('unavailable', message, { retryAfterMs: 1000 });
+}
+
+/**
  * Claims the IDs of links that are about to be written, and returns the error that rejects each link. A dry run stores
  * no claim. @throws ServiceError
  */
@@ -36,11 +52,13 @@ export async function claimErrors(
   options: WriteOptions & { readonly dryRun?: boolean | undefined },
 ): Promise<ReadonlyMap<Claimant, ServiceError | undefined>> {
   const identified = links.filter(hasExternalId);
+  const unscanned = identified.length === 0 ? undefined : await unscannedError(dependencies, options);
   /** The code that an earlier one of these links has claimed in each record. */
   const claimed = new Map<IdRecord, string>();
   const errors = await useIdRecords(dependencies, identified, options, (record, { code, revision, externalId }) => {
     if (record.links().some(({ link, removal }) => link.code === code && removal !== 'deleted')) return undefined;
     if (record.current() !== undefined || (claimed.get(record) ?? code) !== code) return idInUse(externalId);
+    if (unscanned !== undefined) return unscanned;
     claimed.set(record, code);
     if (options.dryRun === true) return undefined;
     if (record.pending().some((other) => other.code !== code)) return claimPending(externalId);

@@ -6,7 +6,7 @@ import type { Link } from '../../../core/statemachine/rows/link.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { eraseEntries } from '../../attention/storage/attention-records.ts';
 import { eraseClicks } from '../../click-storage/erase-clicks.ts';
-import { redactEvents } from '../../events/link-events.ts';
+import { deleteClickEvents, redactEvents, UnfinishedPurge } from '../../events/link-events.ts';
 import { eraseReports } from '../../shared-reports/storage/report-records.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
@@ -62,7 +62,8 @@ export async function purgeLink(
     await eraseClicks(context, { code, latest }, options);
     await eraseEntries(context, code, options);
     await eraseReports(context, code, options);
-    await redactEvents(context, code, Infinity, options);
+    await deleteClickEvents(context, code, latest ? seriesRevision(latest) : 0, options);
+    await redactEvents(context, code, { untilRevision: Infinity, includesClicks: false }, options);
     const dedup = requestDedup(context, undefined, utf8(code));
     const result = await proposeCommand(shards, { type: 'purgeLink', dedup, code }, options);
     if (result.kind !== 'deleted' && result.kind !== 'purged') throw failureOf(result);
@@ -73,12 +74,13 @@ export async function purgeLink(
       await eraseClicks(context, { code, latest: last, includes: (revision) => revision < result.revision }, options);
     }
     // A concurrent change may have recorded another event before the purge.
-    const hasNewEvents = await redactEvents(context, code, result.revision, options);
+    const late = { untilRevision: result.revision, includesClicks: hasNewSeries };
+    const hasNewEvents = await redactEvents(context, code, late, options);
     if (hasNewSeries || hasNewEvents) await renewMarker(context, code, options);
     const states = found?.kind === 'linkHistory' ? found.versions.map(({ link }) => link) : [];
     await forgetExternalIds(context, states, options);
   } catch (cause) {
-    if (!(cause instanceof ServiceError)) throw cause;
+    if (!(cause instanceof ServiceError) || cause instanceof UnfinishedPurge) throw cause;
     const message = `the purge may be incomplete, so repeat it: ${cause.message}`;
     const kind = errorKinds[cause.kind].retryable ? 'timeout' : cause.kind;
     throw new ServiceError(kind, message, { retryAfterMs: cause.retryAfterMs, cause });

@@ -8,13 +8,13 @@ import { aliasUrl, isAliasUrl, parseLinkUrl } from '@shortlink/common/link-alias
 import { changedFields } from '../../../core/statemachine/rows/changed-fields.ts';
 import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
+import { areAliasesRecorded } from '../../records/scan-progress.ts';
 import { readHolders } from '../../shared/code-holders.ts';
 import type { Holder } from '../../shared/code-holders.ts';
 import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import type { AliasDependencies } from '../aliases/affected-aliases.ts';
 import { aliasNames } from '../aliases/affected-aliases.ts';
-import { areAliasesRecorded } from '../aliases/alias-scan.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 
 export interface Alias {

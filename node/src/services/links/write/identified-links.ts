@@ -11,7 +11,7 @@ import type { CreateLink } from '../../../core/statemachine/commands/links/creat
 import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { claimPending, idInUse } from '../external-ids/id-claims.ts';
+import { claimPending, idInUse, unscannedError } from '../external-ids/id-claims.ts';
 import { claimMs, recordIdOf, useIdRecords } from '../external-ids/id-records.ts';
 import type { IdRecord, KeptLink, OwnedId } from '../external-ids/id-records.ts';
 import { visibleDifferences } from '../reuse/link-identity.ts';
@@ -47,10 +47,11 @@ export async function findOrCreate(
 
 async function complete(context: CreateContext, items: readonly Item[], call: CreateCall): Promise<void> {
   const { options, settle } = call;
+  const unscanned = await unscannedError(context, options).catch(asServiceError);
   let open = items;
   for (let round = 0; open.length > 0; round++) {
     const steps = await useIdRecords(context, open, options, (record, item) =>
-      round === codeDrawsMax ? failed(codesExhausted()) : nextStep(context, record, item, options),
+      round === codeDrawsMax ? failed(codesExhausted()) : nextStep(context, record, item, { ...options, unscanned }),
     ).catch((error: unknown) => open.map(() => failed(asServiceError(error))));
     const creates: CheckedRequest[] = [];
     const mayRetry = new Set<number>();
@@ -79,10 +80,11 @@ function nextStep(
   context: CreateContext,
   record: IdRecord,
   { request, externalId }: Item,
-  options: CallOptions,
+  { unscanned, ...options }: CallOptions & { readonly unscanned: ServiceError | undefined },
 ): CreateOutcome | CheckedRequest {
   const existing = record.current();
   if (existing !== undefined) return repeated(context, request.command, existing);
+  if (unscanned !== undefined) return failed(unscanned);
   const { command } = request;
   const shared = record.unusedCodes().find((code) => fits(code, command));
   const code = command.code ?? shared ?? drawnCode(context, routedFreely(context, anywhere(context, command)));

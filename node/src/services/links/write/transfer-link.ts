@@ -42,7 +42,7 @@ export async function transferLink(
   return result.link;
 }
 
-/** A merge must move every link, so it can leave a person with two links that have the same ID. @throws ServiceError */
+/** A link in the trash may share its ID. @throws ServiceError */
 async function claimForReceiver(
   dependencies: ServiceDependencies,
   code: string,
@@ -53,7 +53,6 @@ async function claimForReceiver(
   // The shard rejects this transfer, and an error from here would reveal the link's ID.
   if (link === undefined || (options.ifCreator ?? link.creatorId) !== link.creatorId) return;
   const received = { ...link, creatorId };
-  if (options.isSamePerson === true || removal === 'deleted')
-    await recordExternalIds(dependencies, [received], options);
+  if (removal === 'deleted') await recordExternalIds(dependencies, [received], options);
   else await claimExternalId(dependencies, received, options);
 }
