@@ -46,6 +46,12 @@ export const authOptions = {
     kind: 'bool',
     help: 'Let administrators invite people. If it is not set, they can unless oidc.issuer is set. While invitations are off, invited people are suspended.',
   },
+  'auth.keepInvitedAdmins': {
+    since: '0.11',
+    field: undefined,
+    kind: 'bool',
+    help: 'While invitations are off, keep the access of invited administrators until an administrator has used single sign-on. If it is not set, they keep it unless auth.invitations is false.',
+  },
   'auth.invitedSessionDays': {
     field: 'spec.signIn.invitedSessionDays',
     kind: 'int',

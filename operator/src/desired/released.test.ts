@@ -74,6 +74,16 @@ describe('a cluster of release 0.10', () => {
       expect(optionVariables(pod)).toContainEqual({ name: 'SHORTLINK_AUTH_INVITATIONS', value });
       expect(podHash(pod) === releasedHash).toBe(value === 'true');
     });
+
+    it.each([
+      [undefined, 'true'],
+      [{}, 'true'],
+      [{ invitations: false }, undefined],
+      [{ invitations: true }, undefined],
+    ])('the signIn %j passes %s for keeping invited administrators', (signIn, value) => {
+      const variables = optionVariables(inputOf('minimal', { ...provider, signIn }, created).pod);
+      expect(variables.find(({ name }) => name === 'SHORTLINK_AUTH_KEEP_INVITED_ADMINS')?.value).toBe(value);
+    });
   });
 
   it('gets a new option as an environment variable, which its nodes ignore', () => {

@@ -22,10 +22,11 @@ export interface SignInProfile extends Profile {
   readonly verifiedAddress?: string | undefined;
 }
 
-/** The `oidc.*` options that decide what users may do, and `auth.invitations`. */
+/** The `oidc.*` options that decide what users may do, and the `auth.*` options for invited people. */
 export interface UserPolicy {
   /** Undefined if the option is not set. */
   readonly invitations: boolean | undefined;
+  readonly keepInvitedAdmins?: boolean | undefined;
   readonly issuer: string;
   /** Entries of the form `GROUP=ROLE`. */
   readonly roles: readonly string[];

@@ -71,9 +71,10 @@ export class Users {
     return this.#policy.invitations ?? this.#policy.issuer === '';
   }
 
-  /** Whether invitations are off only because a provider is configured. */
+  /** An explicit `auth.invitations=false` admits none by default, because release 0.10 has rejected them under it. */
   get admitsStandIns(): boolean {
-    return this.#policy.invitations === undefined && !this.allowsInvitations;
+    const { issuer, invitations, keepInvitedAdmins = invitations === undefined } = this.#policy;
+    return keepInvitedAdmins && issuer !== '' && !this.allowsInvitations;
   }
 
   /** Suspends the invited administrators, because an administrator has signed in through the provider. */

@@ -281,7 +281,7 @@ function accessServices(
   const stores = {
     apiKeys: new ApiKeys(dependencies),
     sessions: new Sessions(dependencies, config.auth, events),
-    users: new Users(dependencies, { ...config.oidc, invitations: config.auth.invitations }, events),
+    users: new Users(dependencies, { ...config.auth, ...config.oidc }, events),
     teams: new Teams(dependencies),
     presets: new Presets(dependencies),
     scimGroups: new ScimGroups(dependencies),
