@@ -77,7 +77,7 @@ export async function isOwnerIdOfPerson(
  * person. Someone who has only ever had keys gives up the address instead, so that the application keeps its links.
  */
 export async function detachKey(stores: DetachStores, key: ApiKey, options: WriteOptions): Promise<ApiKey> {
-  const { users, apiKeys, bans } = stores;
+  const { users, apiKeys } = stores;
   if (!isUnrevoked(key)) throw new ServiceError('preconditionFailed', `API key ${key.id} is revoked; create a new key`);
   if (key.userId !== undefined)
     throw new ServiceError('preconditionFailed', `API key ${key.id} is a personal key; create a service key instead`);
@@ -89,6 +89,16 @@ export async function detachKey(stores: DetachStores, key: ApiKey, options: Writ
     );
   if (!(await isOwnerIdOfPerson(stores, key.creatorId, options)))
     return apiKeys.reassign(key.id, { isApplication: true }, options);
+  return giveOwnId(stores, key, options);
+}
+
+/** Detaches the application keys that would act as the person who is about to get this ID. */
+export async function vacateId(stores: DetachStores, id: string, options: WriteOptions): Promise<void> {
+  for (const key of (await stores.apiKeys.listService(options)).filter(isUnrevoked))
+    if (key.isApplication === true && key.creatorId === `${userPrefix}${id}`) await giveOwnId(stores, key, options);
+}
+
+async function giveOwnId({ apiKeys, bans }: DetachStores, key: ApiKey, options: WriteOptions): Promise<ApiKey> {
   const creatorId = principalIdOf(key);
   if (bannedValues(await bans.list(linearizable(options)), 'owner').includes(key.creatorId))
     await bans.add({ kind: 'owner', value: creatorId }, options);

@@ -4,7 +4,8 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { userPrefix } from '@shortlink/common/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { inheritReports } from './held-keys.ts';
+import { inheritReports, vacateId } from './held-keys.ts';
+import type { DetachStores } from './held-keys.ts';
 import { listedAt } from './people.ts';
 import type { NewSession } from './sessions.ts';
 import { deleteSessions, revokeLeftovers } from './user-lifecycle.ts';
@@ -17,7 +18,7 @@ const shownGroups = 20;
 
 /** Records a sign-in, and returns the user with the token of a new session. @throws SignInError, ServiceError */
 export async function signIn(
-  stores: UserStores,
+  stores: UserStores & DetachStores,
   profile: SignInProfile,
   deadlineMs: number,
   userAgent?: string,
@@ -44,6 +45,7 @@ export async function signIn(
     const entries = profile.isEmailUnverified === true ? [] : await listedAt(stores, [profile.email], options);
     if (entries.some((one) => one.invited && one.disabled)) throw disabledAccount(undefined);
     await revokeLeftovers(stores, id, options);
+    await vacateId(stores, id, options);
   }
   if (person?.invited !== undefined) {
     if (!hasRole) throw noRole(profile, name);

@@ -20,7 +20,7 @@ import { describeKey } from '../../shared/describe-change.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 import type { PeopleServices } from './people-services.ts';
 
-export function apiKeyJson(apiKeys: ApiKeys, key: ApiKey): Json<typeof apiKey> {
+function apiKeyJson(apiKeys: ApiKeys, key: ApiKey): Json<typeof apiKey> {
   return {
     id: key.id,
     name: key.name,
@@ -52,6 +52,10 @@ export async function checkedKeyJson(stores: PeopleServices, given: ApiKey): Pro
   return { ...apiKeyJson(apiKeys, key), ...(suspension !== undefined && { status: 'suspended', suspension }) };
 }
 
+export async function checkedKeysJson(stores: PeopleServices, keys: readonly ApiKey[]): Promise<Json<typeof apiKey>[]> {
+  return Promise.all(keys.map(async (key) => checkedKeyJson(stores, key)));
+}
+
 export function apiKeyHandlers(stores: PeopleServices): Handlers<typeof apiKeyOperations> {
   const { apiKeys, authenticator } = stores;
   const toJson = async (key: ApiKey): Promise<Json<typeof apiKey>> => checkedKeyJson(stores, key);
@@ -67,7 +71,7 @@ export function apiKeyHandlers(stores: PeopleServices): Handlers<typeof apiKeyOp
     },
     listApiKeys: async ({ limit, cursor }, { options }) => {
       const { keys, next } = await apiKeys.list({ limit, after: cursor }, options);
-      return { apiKeys: await Promise.all(keys.map(toJson)), nextCursor: next };
+      return { apiKeys: await checkedKeysJson(stores, keys), nextCursor: next };
     },
     getApiKey: async ({ id }, { options }) => toJson(await apiKeys.get(id, options)),
     updateApiKey: async ({ id, body: { expiresAt, requestsPerMinute, application } }, { options, describeChange }) => {

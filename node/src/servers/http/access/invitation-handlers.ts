@@ -42,7 +42,7 @@ export function invitationHandlers(services: PeopleServices): Handlers<typeof in
     },
     getAdoptable: async ({ email }, { options }) => {
       const [first] = await services.owners.adoptableAt(email, options);
-      return { adoptable: first && holdingsJson(services.apiKeys, first) };
+      return { adoptable: first && (await holdingsJson(services, first)) };
     },
     createInvitation: async ({ id, body: { expiresAt, role } }, context) => {
       context.describeChange(`${userPrefix}${id}`);
@@ -82,13 +82,14 @@ export function invitationHandlers(services: PeopleServices): Handlers<typeof in
  * never reused, or if a key has it, and would then act as the new person.
  */
 async function inviteAndAdopt(
-  { apiKeys, invitations, owners }: PeopleServices,
+  services: PeopleServices,
   { expiresAt, adopt, ...person }: InputOf<typeof invitationOperations.inviteUser>['body'],
   issuerId: string,
   { options, describeChange }: Context,
 ): Promise<
   { readonly issued: IssuedInvitation } & Pick<Json<typeof invitation>, 'adopted' | 'adoptable' | 'warnings'>
 > {
+  const { invitations, owners } = services;
   const found = await owners.adoptableAt(person.email, options);
   const chosen = adopt === true ? found[0] : undefined;
   const chosenId = chosen?.creatorIds[0];
@@ -111,8 +112,8 @@ async function inviteAndAdopt(
   ];
   return {
     issued,
-    adopted: chosen && holdingsJson(apiKeys, chosen),
-    adoptable: others[0] && holdingsJson(apiKeys, others[0]),
+    adopted: chosen && (await holdingsJson(services, chosen)),
+    adoptable: others[0] && (await holdingsJson(services, others[0])),
     warnings: unlessEmpty(warnings),
   };
 }

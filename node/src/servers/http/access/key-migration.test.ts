@@ -6,6 +6,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { NewApiKey } from '../../../services/people/api-keys.ts';
 import { migrateKeys } from '../../../services/people/key-migration.ts';
 import { freshMs } from '../../../services/people/record-cache.ts';
+import { userPolicy } from '../../testing/api-fixture.ts';
 import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
 import type { People } from '../../testing/people-fixture.ts';
 import { demotedHolder, keyWithoutHolder, storeRecorded } from '../../testing/recorded-people.ts';
@@ -106,6 +107,37 @@ test('the holder of a recorded key stays listed after its revocation, so nobody 
   expect(await statusOf((await people.accept(await invite())).getLink({ code }))).toBe(404);
 });
 
+test('an application key gives up the owner ID of an account at its first sign-in', async () => {
+  const { api, admin, using, singleSignOn } = await startPeople();
+  const creatorId = `user:${api.users.idOf({ issuer: userPolicy.issuer, subject: 'ann', name: 'Ann', groups: [] })}`;
+  const key = await admin.createApiKey({ body: { name: 'shop', role: 'member', creatorId, application: true } });
+  const body = { url: 'https://example.com/' };
+  expect(await using(key).createLink({ body })).toMatchObject({ creatorId });
+  const link = await (await singleSignOn()).createLink({ body });
+  expect(link).toMatchObject({ creatorId });
+  expect(await statusOf(using(key).getLink({ code: link.code }))).toBe(404);
+  expect(await using(key).createLink({ body })).toMatchObject({ creatorId: `key:${key.id}` });
+});
+
+test('a suspended key has that status in the lists of users and integrations', async () => {
+  const { api, admin, singleSignOn } = await startPeople();
+  const withKey = async (subject: string, creatorName: string): Promise<string> => {
+    const claims = { email: `${subject}@example.com` };
+    await singleSignOn(claims, subject);
+    const id = api.users.idOf({ issuer: userPolicy.issuer, subject, name: subject, groups: [] });
+    const key = { name: subject, role: 'member', creatorId: `user:${id}`, holderId: id } as const;
+    await api.apiKeys.create(key, { ...options, actor: { name: creatorName } });
+    await expect(singleSignOn({ ...claims, groups: [] }, subject)).rejects.toThrow('no role');
+    return id;
+  };
+  const id = await withKey('ann', 'root');
+  await withKey('bob', `user:${id}`);
+  const suspended = [{ status: 'suspended', suspension: expect.stringContaining('no role') }];
+  const { users } = await admin.listUsers({ addressKeys: true });
+  expect(users).toMatchObject([{ addressKeys: suspended }, { addressKeys: suspended }]);
+  expect(await admin.getUserIntegrations({ id })).toMatchObject({ addressKeys: suspended, serviceKeys: suspended });
+});
+
 test('a promotion widens no recorded key', async () => {
   const { api, admin, using, earlierId: id } = await startPeople();
   const { rows, mainToken, lesserToken, lesserId } = demotedHolder;
@@ -117,8 +149,8 @@ test('a promotion widens no recorded key', async () => {
 
 describe('with a provider, and without the option auth.invitations', () => {
   /** Invites an administrator and a member before the provider is configured. */
-  async function start(invitations?: false) {
-    const people = await startPeople({ userOptions: { invitations } });
+  async function start(invitations?: false, keepInvitedAdmins?: true) {
+    const people = await startPeople({ userOptions: { invitations, keepInvitedAdmins } });
     const invite = async (address: string, role: Role) => {
       const allowing = vi.spyOn(people.api.users, 'allowsInvitations', 'get').mockReturnValue(true);
       const browser = await people.accept(await people.admin.inviteUser({ body: { email: address, role } }));
@@ -172,6 +204,14 @@ describe('with a provider, and without the option auth.invitations', () => {
       api.shards.nowMs += freshMs;
       expect(await rolesOf(...boss)).toEqual([role, role]);
     }
+  });
+
+  test('the options that the operator passes by default keep administrators until one has used the provider', async () => {
+    const { api, singleSignOn, boss, guest } = await start(false, true);
+    expect(await rolesOf(...boss, ...guest)).toEqual(['admin', 'admin', 401, 401]);
+    await singleSignOn({ groups: ['admins'] });
+    api.shards.nowMs += freshMs;
+    expect(await rolesOf(...boss)).toEqual([401, 401]);
   });
 
   test('an explicit false suspends administrators at once', async () => {

@@ -102,7 +102,7 @@ async function mergeUser(
   const page = await services.owners.merge({ ...body, id, callerId: principal?.user?.id }, options);
 
   // Only the first page has holdings. Later pages just move links, each of which has an audit event of its own.
-  const holdings = page.holdings && holdingsJson(services.apiKeys, page.holdings);
+  const holdings = page.holdings && (await holdingsJson(services, page.holdings));
   const details = { from: body.from, addedTeams: holdings?.teams, changedKeys: holdings?.keys.map((key) => key.id) };
   describeChange(target, details, { isRepeat: body.dryRun === true || holdings === undefined });
   const user = await userJson(services, page.user, options);

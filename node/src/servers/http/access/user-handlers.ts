@@ -22,7 +22,7 @@ import { reportJson } from '../analytics/shared-report-handlers.ts';
 import { webhookJson } from '../events/webhook-handlers.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { setWarningHeader } from '../request/warning-header.ts';
-import { apiKeyJson } from './api-key-handlers.ts';
+import { checkedKeysJson } from './api-key-handlers.ts';
 import type { PeopleServices } from './people-services.ts';
 import { unlessEmpty, userJson } from './user-json.ts';
 import type { UserJson } from './user-json.ts';
@@ -101,7 +101,6 @@ async function listWithKeys(
   { limit, cursor }: { readonly limit: number; readonly cursor: string | undefined },
   options: CallOptions,
 ): Promise<{ readonly users: readonly UserJson[]; readonly nextCursor: string | undefined }> {
-  const { apiKeys } = stores;
   const directory = await wholeDirectory(stores, options);
   const people = directory.people.filter(({ id }) => cursor === undefined || id > cursor);
   const optional = shortened(stores.clock, options, { share: listTimeShare });
@@ -110,8 +109,8 @@ async function listWithKeys(
     const belongings = directory.belongingsOf(user);
     return {
       ...(await userJson(stores, user, options)),
-      addressKeys: belongings.keys.map((key) => apiKeyJson(apiKeys, key)),
-      remainingKeys: unlessEmpty(remainingKeys(stores, user, belongings).map((key) => apiKeyJson(apiKeys, key))),
+      addressKeys: await checkedKeysJson(stores, belongings.keys),
+      remainingKeys: unlessEmpty(await checkedKeysJson(stores, remainingKeys(stores, user, belongings))),
       remainingWebhookIds: unlessEmpty(
         webhooksBy(belongings.authors, isEnabled(user) ? [] : webhooks).map(({ id }) => id),
       ),
@@ -172,7 +171,7 @@ async function disable(
 ): Promise<UserJson> {
   const name = `${userPrefix}${person.id}`;
   const { user, revokedKeys: keys } = await disableUser(stores, person, options);
-  const revokedKeys = keys.map((key) => apiKeyJson(stores.apiKeys, key));
+  const revokedKeys = await checkedKeysJson(stores, keys);
   if (keys.length > 0) describeChange(name, { revokedKeys: keys.map(({ id }) => id) });
   const remaining = await remainingAccess(stores, user, [withdrawals.everything()], options);
   // The user is disabled now, which also suspends their reports, so a failure here must not fail the request.
@@ -210,8 +209,8 @@ async function integrationsJson(
   );
   return {
     webhooks: webhooks.map(webhookJson),
-    serviceKeys: serviceKeys.map((key) => apiKeyJson(stores.apiKeys, key)),
-    addressKeys: unlessEmpty(heldKeys.map((key) => apiKeyJson(stores.apiKeys, key))),
+    serviceKeys: await checkedKeysJson(stores, serviceKeys),
+    addressKeys: unlessEmpty(await checkedKeysJson(stores, heldKeys)),
     sharedReports: reports.map(reportJson),
     invitedUsers: unlessEmpty(people),
   };

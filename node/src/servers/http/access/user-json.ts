@@ -5,13 +5,12 @@ import type { holdings as holdingsSchema } from '@shortlink/api/resources/owners
 import type { user as userSchema } from '@shortlink/api/resources/people.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import type { ApiKeys } from '../../../services/people/api-keys.ts';
 import { isEnabled } from '../../../services/people/directory.ts';
 import { countedLinksMax } from '../../../services/people/holdings.ts';
 import type { Holdings } from '../../../services/people/holdings.ts';
 import type { User } from '../../../services/people/users.ts';
 import type { Authenticator } from '../../auth/authenticator.ts';
-import { apiKeyJson } from './api-key-handlers.ts';
+import { checkedKeysJson } from './api-key-handlers.ts';
 import type { PeopleServices } from './people-services.ts';
 
 export type UserJson = Json<typeof userSchema>;
@@ -56,17 +55,17 @@ export async function userJson(
   };
 }
 
-export function holdingsJson(
-  apiKeys: ApiKeys,
+export async function holdingsJson(
+  stores: PeopleServices,
   { creatorIds, links, teams, domains, keys, reports, isBanned }: Holdings,
-): Json<typeof holdingsSchema> {
+): Promise<Json<typeof holdingsSchema>> {
   return {
     creatorIds,
     links: Math.min(links, countedLinksMax),
     moreLinks: links > countedLinksMax || undefined,
     teams: teams.map(({ name }) => name),
     domains: domains.map(({ name }) => name),
-    keys: keys.map((key) => apiKeyJson(apiKeys, key)),
+    keys: await checkedKeysJson(stores, keys),
     reports: reports.length,
     banned: isBanned,
   };
