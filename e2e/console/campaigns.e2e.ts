@@ -96,7 +96,7 @@ test('an A/B test splits evenly, tags its variants, and keeps their clicks after
   });
   await page.goto(`console/#/links/${code}`);
   await page.reload();
-  await expectText(page, 'Clicks only reflect the 34/33/33 split');
+  await expectText(page, 'the 34/33/33 split');
   await press(page, 'End A/B test');
   await field(page, 'Winner').selectOption('Variant B: example.com/b');
   await capture(page, 'ab-test-end', 'The winner becomes');

@@ -184,7 +184,7 @@ test('selecting rows filters the screen, its URL, its CSV and its print view', a
   const { name, text } = await downloaded(page, async () => choose(page, 'Export', 'CSV of links'));
   expect(name).toContain('fair');
   expect(text).toMatch(
-    /^\uFEFFcode,.*,allTimeClicksUnfiltered,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,,.*; country=DE; os=android"\r?\n$/,
+    /^\uFEFFcode,.*,allTimeClicksUnfiltered,.*\r?\nstand,https:\/\/go.example.com\/stand,Stand,.*,8,0,0,0,,.*; country=DE; os=android",\r?\n$/,
   );
 
   await page.emulateMedia({ media: 'print' });
@@ -226,6 +226,8 @@ test("a link's page shows the clicks of each destination, in UTC if the browser 
       return { ...resolvedOptions.call(this), timeZone: 'Etc/Unknown' };
     };
   }`);
+  // The results of the new split start at the next quarter hour.
+  await page.clock.setSystemTime(Date.now() + 15 * 60_000);
   await page.reload();
   await signIn(page, adminToken);
   await expectRanking(page, 'Destinations', ['Former example.com/c 2 20%', 'URLs of the A/B test 8 80%']);

@@ -17,7 +17,7 @@ test('creates a link with options, and keeps rejected input for correction', asy
   const page = await site.open('/', { timezoneId: 'Asia/Kolkata' });
   await field(page, 'Long URL').fill('go.example.com/loop');
   await press(page, 'Shorten');
-  await page.getByRole('alert').getByText('URL').waitFor();
+  await page.getByRole('alert').filter({ hasText: 'URL' }).waitFor();
   expect(await field(page, 'Long URL').getAttribute('aria-invalid')).toBe('true');
   await field(page, 'Long URL').fill(url);
   await press(page, 'Options');
