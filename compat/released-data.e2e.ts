@@ -177,7 +177,9 @@ for (const version of releasesWithBackups) {
     async () => {
       const { data, clockMs, answers, restored = [], restoredEnv } = unpackVolumes(version);
       onTestFinished(() => rmSync(data, { recursive: true }));
-      await using cluster = await restoreBackup(data, clockMs, { env: restoredEnv });
+      // The responses were recorded with the audit log off, which was the default.
+      const env = { SHORTLINK_EVENTS_KEEP_DAYS: '0', ...restoredEnv };
+      await using cluster = await restoreBackup(data, clockMs, { env });
       expect(restored).not.toEqual([]);
       // When release 0.3 restores a backup, it omits the cache definitions. The cache list that was recorded after that
       // restore is therefore wrong, so compare with the source cluster's list instead.

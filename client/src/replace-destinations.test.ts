@@ -52,7 +52,7 @@ test.each([
 
 test('an edit can require that the link is unused, but its undo does not', async () => {
   const updateLink = vi.fn<Methods['updateLink']>().mockResolvedValue({ revision: 2 } as Link);
-  const api = { updateLink } as unknown as Methods;
+  const api = { updateLink };
   const [before, after] = [{ url: 'https://a.example/' }, { url: 'https://b.example/' }];
   await applyEdit(api, await applyEdit(api, { code: 'idle', revision: 1, before, after }, '2030-01-01'));
   expect(updateLink.mock.calls.flat()).toEqual([

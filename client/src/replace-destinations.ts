@@ -117,7 +117,7 @@ export function editOf(link: Link, wanted: Readonly<Destinations>): DestinationE
 
 /** Returns the edit that undoes this one. Unlike a restore from history, it does not revive an expired link. */
 export async function applyEdit(
-  api: Methods,
+  api: Pick<Methods, 'updateLink'>,
   { code, revision, before, after }: DestinationEdit,
   ifUnusedSince?: string,
 ): Promise<DestinationEdit> {

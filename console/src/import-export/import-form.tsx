@@ -128,7 +128,8 @@ function Outcome({ session }: Props): VNode {
       </>
     );
   if (isDryRun && state === 'failed') return <strong>The file could not be checked</strong>;
-  const problems = rejected(counts);
+  // The offer of an update explains the rows if all of them only differ from their links.
+  const problems = rejected(counts) > updatable(session) ? rejected(counts) : 0;
   // A request whose response was lost is repeated, and then finds the links that it has created.
   const added = isDryRun ? 0 : Math.max(0, counts.exists - present);
   const remaining = Math.max(0, rows - processed(counts));
