@@ -30,7 +30,9 @@ test('links that came into use after they were selected as unused are skipped an
   const page = await site.open(`/?tag=idle&unused=${unusedSince}`);
   await expectText(page, '1–50 of 61');
   await field(page, 'Select all').check();
-  await pressAll(page, 'Select all 61', 'Delete');
+  await press(page, 'Select all 61');
+  await expectText(page, '61 selected');
+  await press(page, 'Delete');
   for (const code of ['idle7', 'secret']) await site.visit(code, userAgents.chrome);
   const unused = async () => (await site.api.searchLinks({ tag: ['idle'], unusedSince, includeTotal: true })).total;
   await eventually('the visits to be counted', async () => (await unused()) === 59);

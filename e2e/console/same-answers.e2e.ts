@@ -37,6 +37,15 @@ async function cli<T>(line: string, ...more: string[]): Promise<T> {
 
 const codesOf = (items: readonly { readonly code: string }[]): string[] => items.map(({ code }) => code);
 
+/** Returns the first complete answer. The console abandons a request when it repeats it, and its body is then lost. */
+async function answerTo<Body>(page: Page, part: string): Promise<Body> {
+  const request = await page.waitForEvent(
+    'requestfinished',
+    async (one) => one.url().includes(part) && (await one.response())?.ok() === true,
+  );
+  return (await (await request.response())?.json()) as Body;
+}
+
 test('which links does an owner have, including the expired ones?', async () => {
   const { creatorId } = await site.api.getLink({ code: 'demo-download-1' });
   const { links } = await site.api.searchLinks({ creatorId });
@@ -78,9 +87,9 @@ test('which links need attention?', async () => {
   expect(codesOf(entries)).toContain('demo-meetpu');
   expect(codesOf((await cli<Api.AttentionList>('attention list')).entries)).toEqual(codesOf(entries));
   const page = await site.open('/');
-  const response = page.waitForResponse((one) => one.url().includes('/api/v1/attention') && one.ok());
+  const response = answerTo<Api.AttentionList>(page, '/api/v1/attention');
   await signIn(page, adminToken);
-  expect(codesOf(((await (await response).json()) as Api.AttentionList).entries)).toEqual(codesOf(entries));
+  expect(codesOf((await response).entries)).toEqual(codesOf(entries));
 });
 
 test('is a link from today unused?', async () => {
@@ -91,7 +100,7 @@ test('is a link from today unused?', async () => {
   expect((await site.api.searchLinks(query)).links).toEqual([]);
   expect((await cli<Api.SearchPage>('link search today --unused-since', unusedSince)).links).toEqual([]);
   const page = await site.open(`/?q=today&unused=${unusedSince}`, { timezoneId: 'UTC' });
-  const response = page.waitForResponse((one) => one.url().includes('unusedSince=') && one.ok());
+  const response = answerTo<Api.SearchPage>(page, 'unusedSince=');
   await signIn(page, adminToken);
-  expect(((await (await response).json()) as Api.SearchPage).links).toEqual([]);
+  expect((await response).links).toEqual([]);
 });
