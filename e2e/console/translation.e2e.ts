@@ -99,7 +99,7 @@ test('a translated report follows its period, in the formats of a locale that ha
   expect(await translated.locator('html').getAttribute('lang')).toBe('en');
 });
 
-test('a reader whose filter has left the report is told so, and can clear it', async () => {
+test('a report explains a filter that it no longer covers, and offers to clear it', async () => {
   await addLink('kept', 1, 1);
   const { token } = await site.api.createSharedReport({ body: { tag: 'kept' } });
   const page = await site.open(`/shared/${token}?link=gone`, { locale: 'de' });

@@ -13,6 +13,9 @@ export interface CommandTarget {
   readonly nodes: readonly { readonly api: string }[];
 }
 
+/** Without an audit log, `cluster rebuild` cannot know that a cluster had no authentication, and would create a token. */
+export const withoutAuthentication: readonly string[] = ['--set', 'auth.adminTokenFile='];
+
 /** Runs `shortlink` as a user would, with SHORTLINK_API set to the addresses of the cluster's nodes. */
 export async function cli(cluster: CommandTarget, ...args: readonly string[]): Promise<CommandResult> {
   const env = { ...process.env, SHORTLINK_API: cluster.nodes.map((node) => node.api).join(',') };

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { startEmulator } from '../harness/cloud-emulators.ts';
 import type { Emulator } from '../harness/cloud-emulators.ts';
-import { cli } from '../harness/command-line.ts';
+import { cli, withoutAuthentication } from '../harness/command-line.ts';
 import type { CommandTarget } from '../harness/command-line.ts';
 import { createLink, visitWithRetry } from '../harness/links-api.ts';
 import { freeBasePort } from '../harness/ports.ts';
@@ -44,7 +44,15 @@ async function checkBoth(...flags: readonly string[]): Promise<string> {
 async function rebuild(links: number, settings: readonly string[], ...source: readonly string[]): Promise<TestCluster> {
   const place = { data: mkdtempSync(join(directory, 'nodes-')), basePort: await freeBasePort(1), nodes: 1 };
   const flags = ['--data', place.data, '--nodes', '1', '--base-port', String(place.basePort)];
-  const out = await succeed(offline, 'cluster', 'rebuild', ...source, ...flags, ...asFlags(settings));
+  const out = await succeed(
+    offline,
+    'cluster',
+    'rebuild',
+    ...source,
+    ...flags,
+    ...withoutAuthentication,
+    ...asFlags(settings),
+  );
   expect(out).toContain(`It has ${links} links`);
   const cluster = await TestCluster.open(place);
   // Another test run may have taken the ports during the rebuild.

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checkpointed } from '../harness/checkpointed.ts';
+import { withoutAuthentication } from '../harness/command-line.ts';
 import { createLink, visit } from '../harness/links-api.ts';
 import { directoryStore, s3Store } from '../harness/object-stores.ts';
 import type { TestStore } from '../harness/object-stores.ts';
@@ -106,7 +107,7 @@ async function disaster(store: TestStore): Promise<void> {
     const data = join(directory, 'new');
     const args = ['--from', store.url, '--data', data, '--base-port', String(basePort), '--output', 'json'];
     const set = settings(store).flatMap((one) => ['--set', one]);
-    const rebuilt = await runProgram(['cluster', 'rebuild', ...args, ...set]);
+    const rebuilt = await runProgram(['cluster', 'rebuild', ...args, ...withoutAuthentication, ...set]);
     expect(rebuilt).toMatchObject({
       exitCode: 0,
       // Progress lines precede the warnings if the rebuild is slow.

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
 import { checkpointed } from '../harness/checkpointed.ts';
-import { cli } from '../harness/command-line.ts';
+import { cli, withoutAuthentication } from '../harness/command-line.ts';
 import { visit } from '../harness/links-api.ts';
 import { directoryStore } from '../harness/object-stores.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
@@ -111,6 +111,7 @@ it('link attributes, history, the trash and reuse survive an upload to chunks, k
     lost,
     'cluster',
     'rebuild',
+    ...withoutAuthentication,
     '--from',
     store.url,
     '--data',

@@ -9,7 +9,7 @@ import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts'
 import { expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
 import { checkpointed } from '../harness/checkpointed.ts';
-import { cli } from '../harness/command-line.ts';
+import { cli, withoutAuthentication } from '../harness/command-line.ts';
 import { countryFile } from '../harness/country-file.ts';
 import { follow, visit, visitWithRetry } from '../harness/links-api.ts';
 import { metric } from '../harness/metric.ts';
@@ -97,7 +97,9 @@ it('link options, visit counts and purges survive an upload to chunks, a shard s
   const { basePort } = lost;
   const data = join(directory.path, 'new');
   const rebuild = ['cluster', 'rebuild', '--from', store.url, '--data', data, '--base-port', `${basePort}`];
-  expect(await run(lost, ...rebuild, ...set.flatMap((one) => ['--set', one]))).toContain('used up work again');
+  expect(await run(lost, ...rebuild, ...withoutAuthentication, ...set.flatMap((one) => ['--set', one]))).toContain(
+    'used up work again',
+  );
   await using cluster = await TestCluster.open({ data, basePort, nodes: 3 });
   await expectOptions(cluster);
 }, 240_000);
@@ -146,7 +148,9 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
   ] as const) {
     const place = { data: join(lost.data, `new-${lateStatus}`), basePort: await freeBasePort(1), nodes: 1 };
     const flags = ['--data', place.data, '--nodes', '1', '--base-port', `${place.basePort}`];
-    expect(await run(lost, 'cluster', 'rebuild', ...source, ...flags)).toContain('used up work again');
+    expect(await run(lost, 'cluster', 'rebuild', ...source, ...flags, ...withoutAuthentication)).toContain(
+      'used up work again',
+    );
     await using cluster = await TestCluster.open(place);
     await expectOptions(cluster);
     expect((await visit(cluster.node(0), 'late')).status).toBe(lateStatus);

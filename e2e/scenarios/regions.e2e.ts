@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
 import type { Api } from '../../client/src/index.ts';
 import { AuditedData, auditSettings } from '../harness/audited-data.ts';
-import { cli } from '../harness/command-line.ts';
+import { cli, withoutAuthentication } from '../harness/command-line.ts';
 import { createLink, follow } from '../harness/links-api.ts';
 import { ManagedData } from '../harness/managed-data.ts';
 import { metric } from '../harness/metric.ts';
@@ -56,7 +56,9 @@ async function salvage(cluster: TestCluster, ...flags: readonly string[]): Promi
   });
   const [data, basePort] = [join(cluster.data, 'new'), await freeBasePort(1)];
   const words = (/^shortlink (.*)$/m.exec(out)?.[1] ?? '').replace('DIR', data).split(' ');
-  expect(await cli(cluster, ...words, '--nodes', '1', '--base-port', String(basePort))).toMatchObject({ exitCode: 0 });
+  expect(
+    await cli(cluster, ...words, ...withoutAuthentication, '--nodes', '1', '--base-port', String(basePort)),
+  ).toMatchObject({ exitCode: 0 });
   return TestCluster.open({ data, basePort, nodes: 1 });
 }
 

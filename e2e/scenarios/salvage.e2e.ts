@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { connect } from '../../client/src/index.ts';
-import { cli } from '../harness/command-line.ts';
+import { cli, withoutAuthentication } from '../harness/command-line.ts';
 import { createLink, follow } from '../harness/links-api.ts';
 import { directoryStore } from '../harness/object-stores.ts';
 import { freeBasePort } from '../harness/ports.ts';
@@ -52,7 +52,9 @@ async function rebuild(old: TestCluster, printed: string): Promise<TestCluster> 
   const data = join(old.data, 'new');
   const basePort = await freeBasePort(1);
   const words = (/^shortlink (.*)$/m.exec(printed)?.[1] ?? '').replace('DIR', data).split(' ');
-  expect(await cli(old, ...words, '--nodes', '1', '--base-port', String(basePort))).toMatchObject({ exitCode: 0 });
+  expect(
+    await cli(old, ...words, ...withoutAuthentication, '--nodes', '1', '--base-port', String(basePort)),
+  ).toMatchObject({ exitCode: 0 });
   return TestCluster.open({ data, basePort, nodes: 1 });
 }
 

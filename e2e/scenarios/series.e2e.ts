@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
 import { FaultyCluster } from '../faults/cluster/faulty-cluster.ts';
 import { checkpointed } from '../harness/checkpointed.ts';
-import { cli } from '../harness/command-line.ts';
+import { cli, withoutAuthentication } from '../harness/command-line.ts';
 import { metric } from '../harness/metric.ts';
 import { directoryStore } from '../harness/object-stores.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
@@ -101,7 +101,7 @@ it('series survive an upload to chunks, a Raft snapshot, a graceful shutdown and
   const { basePort } = lost;
   const data = join(directory.path, 'new');
   const flags = ['--from', store.url, '--data', data, '--base-port', `${basePort}`];
-  await run(lost, 'cluster', 'rebuild', ...flags, ...set.flatMap((one) => ['--set', one]));
+  await run(lost, 'cluster', 'rebuild', ...flags, ...withoutAuthentication, ...set.flatMap((one) => ['--set', one]));
   await using cluster = await TestCluster.open({ data, basePort, nodes: 3 });
   await addToAll(cluster.node(2), { n: 1 }, true);
   await expectEventually(cluster.nodes, { n: 152 });

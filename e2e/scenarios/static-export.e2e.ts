@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { TestContext } from 'vitest';
 import { startBrowser } from '../harness/browser.ts';
 import { checkpointed } from '../harness/checkpointed.ts';
-import { cli } from '../harness/command-line.ts';
+import { cli, withoutAuthentication } from '../harness/command-line.ts';
 import { createLink, visit } from '../harness/links-api.ts';
 import { findNginx } from '../harness/nginx.ts';
 import { directoryStore, s3Store } from '../harness/object-stores.ts';
@@ -157,7 +157,7 @@ test('a static export can be made from the bucket alone, after the cluster is lo
   const where = ['--from', store.url, '--data', data, '--nodes', '1', '--base-port', String(basePort)];
   const copy = store.url.startsWith('s3:') ? `${store.url}-export` : `file://${folder}/objects`;
   const options = [`objectStore.url=${copy}`, ...store.set].flatMap((one) => ['--set', one]);
-  await run({ nodes: [] }, 'cluster', 'rebuild', ...where, '--copy', ...options);
+  await run({ nodes: [] }, 'cluster', 'rebuild', ...where, '--copy', ...withoutAuthentication, ...options);
   await using cluster = await TestCluster.start({ data, basePort, nodes: 1 });
   await exportBoth(cluster, folder);
   await cluster.stop();

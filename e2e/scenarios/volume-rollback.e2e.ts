@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
 import { checkpointed } from '../harness/checkpointed.ts';
-import { cli } from '../harness/command-line.ts';
+import { cli, withoutAuthentication } from '../harness/command-line.ts';
 import { visitWithRetry } from '../harness/links-api.ts';
 import { metric } from '../harness/metric.ts';
 import { directoryStore } from '../harness/object-stores.ts';
@@ -49,7 +49,7 @@ async function createLinks(cluster: TestCluster, count: number): Promise<string[
 async function rebuild(...args: readonly string[]) {
   const place = { data: mkdtempSync(join(directory, 'restored-')), basePort: await freeBasePort(1), nodes: 1 };
   const flags = ['--data', place.data, '--nodes', '1', '--base-port', String(place.basePort)];
-  return { place, ...(await cli({ nodes: [] }, 'cluster', 'rebuild', ...flags, ...args)) };
+  return { place, ...(await cli({ nodes: [] }, 'cluster', 'rebuild', ...flags, ...withoutAuthentication, ...args)) };
 }
 
 async function expectRestored(

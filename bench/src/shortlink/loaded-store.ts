@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { assert } from '@shortlink/common/assert.ts';
+import { withoutAuthentication } from '../../../e2e/harness/command-line.ts';
 import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { Processes } from '../machine/processes.ts';
 import { describeSetup } from '../report/setup.ts';
@@ -83,7 +84,14 @@ export async function rebuildFrom(
   const layout = ['--data', directory, '--nodes', String(nodes), '--base-port', String(basePort)];
   const source = ['--from', pathToFileURL(objects).href, '--adopt'];
   const set = settings.flatMap((one) => ['--set', one]);
-  await promisify(execFile)(build.program, ['cluster', 'rebuild', ...source, ...layout, ...set]);
+  await promisify(execFile)(build.program, [
+    'cluster',
+    'rebuild',
+    ...source,
+    ...layout,
+    ...withoutAuthentication,
+    ...set,
+  ]);
 }
 
 /** Starts the cluster that `rebuildFrom` created. It stops together with the other processes of the workload. */

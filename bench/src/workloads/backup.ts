@@ -17,6 +17,7 @@ import {
 import type { BackupJob } from '@shortlink/proto/admin.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
+import { withoutAuthentication } from '../../../e2e/harness/command-line.ts';
 import { visitWithRetry } from '../../../e2e/harness/links-api.ts';
 import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
@@ -98,7 +99,7 @@ export async function benchBackup(
   const data = join(plan.directory, 'restored');
   const set = [...others, `objectStore.url=${urlOf('objectStore.url')}-restored`].flatMap((one) => ['--set', one]);
   const flags = ['--from', urlOf('backup.url'), '--backup', 'second', '--data', data, '--base-port', String(basePort)];
-  const child = spawn(cluster.node(0).program, ['cluster', 'rebuild', ...flags, ...set], {
+  const child = spawn(cluster.node(0).program, ['cluster', 'rebuild', ...flags, ...withoutAuthentication, ...set], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   await step('restore', [child.pid ?? 0], async () => {

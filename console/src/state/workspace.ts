@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The workspace is the owner whose links the lists, statistics and menus cover: the selected team, the user themselves,
-// or all owners. The shell renders the screen anew when it changes.
+// or all owners. The shell renders the screen again when it changes.
 import { session } from './session.ts';
 import { allLinks } from './team.ts';
 

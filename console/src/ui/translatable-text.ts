@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the page working under a browser's translation. The translator replaces text nodes with nodes of its own, so
-// Preact would go on updating nodes that have left the page. Preact therefore gets no text nodes: each text is the
+// Preact would keep updating nodes that have left the page. Preact therefore gets no text nodes: each text is the
 // `textContent` of an element, and setting that also discards the translation of the previous text.
 import { Fragment, h, options } from 'preact';
 import type { VNode } from 'preact';

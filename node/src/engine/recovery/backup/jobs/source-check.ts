@@ -10,7 +10,7 @@ import { RebuildError } from '../../restore/rebuild-context.ts';
 /** The check lists the whole object store, and the operator and the console poll the status. */
 const reuseMs = { success: detectionMs, failure: 60_000 };
 
-const remedy = 'give each cluster a prefix of its own, and remove the objects of one that has stopped for good';
+const remedy = 'give each cluster a prefix of its own, and remove the objects of one that has stopped permanently';
 
 /** Checks, for status requests, that a restore from the object store would choose the running cluster. */
 export class SourceCheck {
