@@ -48,13 +48,13 @@ async function startWithLinks(set: readonly string[]): Promise<TestCluster> {
 }
 
 /** Runs the command that `cluster salvage` printed, and starts the new cluster. */
-async function rebuild(old: TestCluster, printed: string): Promise<TestCluster> {
+async function rebuild(old: TestCluster, printed: string, flags = withoutAuthentication): Promise<TestCluster> {
   const data = join(old.data, 'new');
   const basePort = await freeBasePort(1);
   const words = (/^shortlink (.*)$/m.exec(printed)?.[1] ?? '').replace('DIR', data).split(' ');
-  expect(
-    await cli(old, ...words, ...withoutAuthentication, '--nodes', '1', '--base-port', String(basePort)),
-  ).toMatchObject({ exitCode: 0 });
+  expect(await cli(old, ...words, ...flags, '--nodes', '1', '--base-port', String(basePort))).toMatchObject({
+    exitCode: 0,
+  });
   return TestCluster.open({ data, basePort, nodes: 1 });
 }
 
@@ -142,7 +142,7 @@ describe('shortlink cluster salvage', { timeout: 300_000 }, () => {
     for (const node of [old.node(1), old.node(2)]) await node.kill();
 
     const { out } = await cli(old, 'cluster', 'salvage', '--lost', 'node1,node2', '--token', token);
-    await using rebuilt = await rebuild(old, out);
+    await using rebuilt = await rebuild(old, out, []);
     expect((await fetch(`${rebuilt.node(0).api}/api/v1/api-keys`)).status).toBe(401);
     const forbidden = apiOf(rebuilt, viewer.token).createLink({ body: { url: urlOf(0) } });
     await expect(forbidden).rejects.toMatchObject({ kind: 'forbidden' });

@@ -43,7 +43,7 @@ async function start(owner: string) {
   for (const code of ['known', 'hidden-code', 'known-gone']) await links.create({ ...fields, code }, options);
   await links.update(
     'known',
-    { url: 'https://example.com/hidden-url', title: 'hidden-title', notes: 'hidden-notes' },
+    { url: 'https://example.com/hidden-url', title: 'hidden-title', notes: 'hidden-notes', externalId: 'known' },
     options,
   );
   await links.update('known-gone', { title: 'hidden-deleted' }, options);
@@ -79,6 +79,7 @@ async function start(owner: string) {
     creatorId: [owner, 'bob'],
     code: ['known', 'known-gone', 'known-over'],
     codes: ['known', 'own'],
+    externalId: ['known'],
     tag: ['known'],
     tags: ['known'],
     ...Object.fromEntries(['utmSource', 'utmMedium', 'utmCampaign', 'rule'].map((name) => [name, ['none']])),

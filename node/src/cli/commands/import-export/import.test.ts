@@ -27,7 +27,7 @@ test('imports the valid rows, reports the other rows, and is idempotent', async 
   const { exitCode, out } = await importText(csv);
   expect(exitCode).toBe(2);
   expect(out).toMatch(
-    /line 4: created zoo: the password is unknown[^]*line 7: invalid bad: the URL has the scheme[^]*line 8: conflict tea/,
+    /line 3: created zoo: the password is unknown[^]*line 6: invalid bad: the URL has the scheme[^]*line 7: conflict tea/,
   );
   expect(out).toContain('old.test is not a configured domain; its links (3) use the default domain');
   expect((await get('tea')).body).toMatchObject({
