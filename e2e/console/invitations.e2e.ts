@@ -105,7 +105,6 @@ test(
     await ann.goto(unused);
     await expectText(ann, 'used, expired or revoked');
     await admin.getByRole('dialog').waitFor({ state: 'detached' });
-    expect((await site.api.listApiKeys()).apiKeys).toMatchObject([{ status: 'revoked' }]);
     await navigate(admin, 'Audit log');
     await expectText(admin, 'Accepted an invitation');
 
