@@ -34,11 +34,16 @@ const accounts = {
 async function startCluster(
   { publicUrl, issuer }: { readonly publicUrl: string; readonly issuer: string },
   options: { readonly data: string; readonly basePort: number; readonly nodes: number },
+  staffRole = 'member',
 ): Promise<TestCluster> {
   const example = /```yaml\n(.*?)```/s.exec(readFileSync(join(root, 'docs/sign-in.md'), 'utf8'))?.[1] ?? '';
   const clientSecretFile = join(options.data, 'secret');
   writeFileSync(clientSecretFile, `${testClient.secret}\n`);
-  const oidc = { ...(parse(example) as { oidc: object }).oidc, issuer, clientSecretFile };
+  const oidc = {
+    ...(parse(example.replace('staff=member', `staff=${staffRole}`)) as { oidc: object }).oidc,
+    issuer,
+    clientSecretFile,
+  };
   const set = Object.entries(oidc).map(([name, value]) => `oidc.${name}=${value}`);
   return TestCluster.start({
     ...options,
@@ -78,6 +83,8 @@ test(
     await using cluster = await startCluster(
       { publicUrl: nginx.url, issuer: provider.issuer },
       { data, basePort, nodes: 3 },
+      // Members cannot watch links.
+      'contributor',
     );
 
     const page = await openProvider(browser, `${nginx.url}/console/#/personal-keys`);
@@ -173,7 +180,7 @@ test(
     await run(`echo ${token} | ${command}`);
     expect(await shell('whoami')).toMatch(/Rafael Ortiz.*admin/s);
     expect(await shell('user disable ann@example.com')).toContain('disabled Ann Lee');
-    expect(await shell('user list')).toMatch(/Ann Lee +ann@example.com +contributor +disabled/);
+    expect(await shell('user list')).toMatch(/Ann Lee +ann@example.com +member +disabled/);
     expect((await shell('events --type session.created --output json')).match(/"oidc"/g)).toHaveLength(2);
     await navigate(admin, 'People');
     await capture(admin, 'people', 'Disabled');
