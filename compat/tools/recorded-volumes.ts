@@ -33,8 +33,8 @@ export function unpackVolumes(version: ReleasedVersion): RecordedVolumes {
   unpackDirectory(join(directory, 'data.tar.zst'), data);
   const signIn = recorded.signIn === undefined ? {} : { ...signInEnv(data, recorded.signIn), ...admitsGuests };
   const unchanged = {
-    answers: unchangedAnswers(recorded.answers),
-    ...(recorded.restored && { restored: unchangedAnswers(recorded.restored) }),
+    answers: unchangedAnswers(recorded.answers, recorded.signIn !== undefined),
+    ...(recorded.restored && { restored: unchangedAnswers(recorded.restored, recorded.signIn !== undefined) }),
   };
   return {
     ...recorded,
