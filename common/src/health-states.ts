@@ -111,7 +111,7 @@ export const healthStates = {
     alert: 'ShortLinkObjectStoreFailing',
     meaning:
       'The object store is unreachable, rejects requests, failed its safety check, or contains none of this cluster’s objects.',
-    todo: 'See [object store outages](../operations/tiered-storage.md#object-store-outages).',
+    todo: 'See [object store outages](../operations/object-store.md#object-store-outages).',
   },
   ChunkObjectDamaged: {
     severity: 'warning',

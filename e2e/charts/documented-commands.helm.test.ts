@@ -43,7 +43,7 @@ describe.skipIf('missing' in helm)('documented helm commands', () => {
 
 /** The shell commands of the guides that install and change the cluster `links`, in the order in which users run them. */
 function guideCommands(): readonly string[] {
-  const text = ['kubernetes', 'upgrade', 'restore-kubernetes']
+  const text = ['kubernetes', 'upgrade', 'restore']
     .map((page) => readFileSync(join(root, 'docs', 'operations', `${page}.md`), 'utf8'))
     .join('')
     .replaceAll('\\\n', '');

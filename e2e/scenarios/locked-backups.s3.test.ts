@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests Object Lock, and the S3 commands of docs/operations/deleted-backups.md with a real node and MinIO.
+// Tests Object Lock, and the S3 commands of docs/operations/backup.md with a real node and MinIO.
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -52,7 +52,7 @@ async function lockEndMs(Key: string): Promise<number> {
 
 /** Finds the documented shell block that contains `word`, and runs it. */
 async function runBlock(word: string): Promise<void> {
-  const blocks = readFileSync(join(root, 'docs/operations/deleted-backups.md'), 'utf8').split('```sh\n').slice(1);
+  const blocks = readFileSync(join(root, 'docs/operations/backup.md'), 'utf8').split('```sh\n').slice(1);
   const block = blocks.map((text) => text.split('\n```')[0] ?? '').find((text) => text.includes(word)) ?? 'false';
   const { endpoint, region } = server.place('');
   const env = { ...process.env, ...server.credentials, AWS_ENDPOINT_URL: endpoint, AWS_DEFAULT_REGION: region };

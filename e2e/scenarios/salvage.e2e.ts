@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Simulates the loss of two of three disks and follows the salvage procedure in docs/operations/salvage.md.
+// Simulates the loss of two of three disks and follows the salvage procedure in docs/operations/restore.md.
 // SALVAGE_LINKS sets the number of links.
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

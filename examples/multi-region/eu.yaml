@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The first region, which hosts the voters. Apply it before us.yaml, and in its own Kubernetes cluster.
-# docs/operations/regions-kubernetes.md describes the routes, DNS names and certificates that both regions need.
+# docs/operations/regions.md describes the routes, DNS names and certificates that both regions need.
 apiVersion: shortlink.dev/v1alpha1
 kind: ShortLinkCluster
 metadata: { name: links }

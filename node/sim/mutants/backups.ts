@@ -13,7 +13,7 @@ const scrubbed: Mutation = { profile: quietChunks({ isScrubbed: true }) };
 export const backupMutants: readonly Mutant[] = [
   {
     name: 'a scrub trusts the object metadata',
-    knownFrom: 'docs/operations/tiered-storage.md: a scrub reads every byte of every object',
+    knownFrom: 'docs/operations/object-store.md: a scrub reads every byte of every object',
     breaks: 'scrub',
     source: [
       {
@@ -26,7 +26,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'a repair leaves the damaged object in place',
-    knownFrom: 'docs/operations/tiered-storage.md: a repair replaces the damaged object',
+    knownFrom: 'docs/operations/object-store.md: a repair replaces the damaged object',
     breaks: 'scrub',
     source: [
       {

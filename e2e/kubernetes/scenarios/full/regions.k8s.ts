@@ -155,8 +155,8 @@ async function loseHome({ first, other, eu, spec }: Regions, us: TestedCluster):
   await eventually('a stale redirect', async () => (await follow(far, 'far')).isStale, limitMs);
   await expectLinks(far);
 
-  using manual = new Manual(other, 'operations/regions-kubernetes.md');
-  const printed = await manual.run('Recover from a lost home');
+  using manual = new Manual(other, 'operations/regions.md');
+  const printed = await manual.run('Recover from a lost home on Kubernetes');
   expect(printed.at(-1)).toContain('remove spec.region.join');
   await us.delete();
   await eventually('the old pods to terminate', async () => (await us.pods()).length === 0, limitMs);

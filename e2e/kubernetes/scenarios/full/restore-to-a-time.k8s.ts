@@ -19,7 +19,7 @@ scenario(
     const { store, spec } = await world.objectStoreSpec();
     const prefix = String(spec['url']);
     const secretRef = JSON.stringify(spec['credentialsSecretRef']);
-    using manual = new Manual(world, 'operations/backup.md', 'operations/restore-kubernetes.md');
+    using manual = new Manual(world, 'operations/backup.md', 'operations/restore.md');
     manual.values
       .set('s3://backups/links', `${prefix}-backups`)
       .set('s3://bucket/drill', `${prefix}-drill`)

@@ -21,7 +21,7 @@ scenario(
     const { namespace, provider, objects } = world;
     const { store, spec: bucket } = await world.objectStoreSpec();
     const cluster = await world.cluster();
-    using manual = new Manual(world, 'operations/salvage.md', 'operations/restore-kubernetes.md');
+    using manual = new Manual(world, 'operations/restore.md');
     manual.values
       .set('s3://bucket/prefix', String(bucket['url']))
       .set('eu-central-1', `${store.region} --endpoint ${store.endpoint}`)

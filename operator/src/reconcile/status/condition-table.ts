@@ -79,11 +79,11 @@ export const conditionTable = {
       ),
       Refused: on(
         'The operator rejected a spec change that would reduce redundancy or cannot succeed, did not delete a volume that may belong to another cluster, or found pods of a release that it does not support. Unrelated work continues.',
-        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [unsupported releases](../operations/upgrade.md#upgrade-from-an-earlier-release), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/restore-kubernetes.md#volumes-from-another-cluster).',
+        'Follow the message, or revert the change. See [scaling down](../operations/scaling.md#scale-down-is-rejected-or-stuck), [volume expansion](../operations/scaling.md#expand-volumes), [unsupported releases](../operations/upgrade.md#upgrade-from-an-earlier-release), [storage classes](../operations/scaling.md#change-the-storage-class) and [volumes from another cluster](../operations/restore.md#volumes-from-another-cluster).',
       ),
       OtherCluster: on(
         'The pods belong to different clusters, for example after a restore that left old volumes in place. The status describes the cluster in which most pods reach a leader.',
-        'Decide which cluster to keep. See [volumes from another cluster](../operations/restore-kubernetes.md#volumes-from-another-cluster).',
+        'Decide which cluster to keep. See [volumes from another cluster](../operations/restore.md#volumes-from-another-cluster).',
       ),
       NodesFenced: on(
         'The nodes listed in `spec.fencedNodes` are stopped.',
@@ -139,7 +139,7 @@ export const conditionTable = {
       Uploading: on('Uploads are succeeding, and every shard has fewer than four generations pending.', ''),
       Failing: off(
         "A node's object store requests fail after all retries. Reads and writes continue until the backlog is too large (`Behind`).",
-        'Check the endpoint, DNS, credentials, permissions and bucket capacity. See [object store outages](../operations/tiered-storage.md#object-store-outages).',
+        'Check the endpoint, DNS, credentials, permissions and bucket capacity. See [object store outages](../operations/object-store.md#object-store-outages).',
       ),
       NoObjectStore: unknown(
         'No object store is configured.',
@@ -152,7 +152,7 @@ export const conditionTable = {
       NoAnswer: unknown('No node reports its upload status.', 'See `Ready`.'),
       Behind: off(
         'A shard has four or more generations pending. Writes are rejected once 16 are pending and they exceed `spec.chunks.maxHotSize`.',
-        'Check whether the object store is [unavailable](../operations/tiered-storage.md#object-store-outages) or too slow.',
+        'Check whether the object store is [unavailable](../operations/object-store.md#object-store-outages) or too slow.',
       ),
       Late: off(
         'An upload requested more than an hour ago has not completed.',
@@ -203,7 +203,7 @@ export const conditionTable = {
       ),
       UnderReplicated: off(
         'Chunks have fewer local copies than `spec.chunks.redundancy`. They are still in the object store.',
-        'Copies are [restored automatically](../operations/tiered-storage.md#under-replicated-chunks) if enough nodes have disk space.',
+        'Copies are [restored automatically](../operations/runbooks/ShortLinkChunksUnderReplicated.md) if enough nodes have disk space.',
       ),
       Moving: off('Chunks are being copied to other nodes, after nodes joined or left.', ''),
     },
@@ -290,7 +290,7 @@ export const conditionTable = {
   },
   RegionsHealthy: {
     meaning:
-      'All [regions](../operations/regions-kubernetes.md) are connected and correctly configured. This condition is present only in a cluster with regions.',
+      'All [regions](../operations/regions.md#regions-on-kubernetes) are connected and correctly configured. This condition is present only in a cluster with regions.',
     reasons: {
       Connected: on('Every region has a live node, and the pods reach all live nodes.', ''),
       NoAnswer: unknown('No node reports the regions. This is normal during startup.', 'See `Ready`.'),
@@ -300,11 +300,11 @@ export const conditionTable = {
       ),
       CertificateRejected: off(
         'A pod cannot join, because the TLS handshake with the first region fails.',
-        'Issue the [certificates](../operations/regions-kubernetes.md#share-a-ca) of all regions from one CA, for the host names that peers use.',
+        'Issue the [certificates](../operations/regions.md#share-a-ca) of all regions from one CA, for the host names that peers use.',
       ),
       DuplicateName: off(
         'Two ShortLinkClusters have the same `metadata.name` or `spec.region.name`.',
-        'First [remove](../operations/regions-kubernetes.md#remove-a-lost-region) any nodes of the newer ShortLinkCluster that have joined, because they may be voters. Then delete it and its volume claims, and recreate it with another name.',
+        'First [remove](../operations/regions.md#remove-a-lost-region) any nodes of the newer ShortLinkCluster that have joined, because they may be voters. Then delete it and its volume claims, and recreate it with another name.',
       ),
       TooFewNodes: off(
         'A region in `spec.regions.homes` does not exist, or has too few nodes for the voters of a shard.',
@@ -317,7 +317,7 @@ export const conditionTable = {
       JoinRejected: off('The cluster rejects a pod for another reason.', 'Follow the message.'),
       RegionUnavailable: off(
         'No node of another region is alive, or the first region has no meta group leader.',
-        'Check that region and the network. If it is permanently lost, [remove it](../operations/regions-kubernetes.md#remove-a-lost-region).',
+        'Check that region and the network. If it is permanently lost, [remove it](../operations/regions.md#remove-a-lost-region).',
       ),
       Left: off(
         'The region has left the cluster, as `spec.region.leave` requests.',

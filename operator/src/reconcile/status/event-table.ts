@@ -122,7 +122,7 @@ export const eventTable: Readonly<Record<Action['kind'], { readonly meaning: str
   upload: {
     meaning: 'The schedule or the upload annotation triggered an upload of all shards.',
     failed:
-      'See `HoldNode`. A shard also rejects the command while [16 generations](../operations/tiered-storage.md#object-store-outages) are pending.',
+      'See `HoldNode`. A shard also rejects the command while [16 generations](../operations/object-store.md#object-store-outages) are pending.',
   },
 };
 

@@ -10,7 +10,7 @@ const maxNamedShards = 5;
 const salvagedText =
   'The cluster was salvaged and accepts no more writes. Once kubectl shortlink salvage has succeeded, delete the ' +
   'ShortLinkCluster, keep its volumes, and re-create it with bootstrap.fromObjectStore. ' +
-  'See docs/operations/salvage.md#salvage-on-kubernetes.';
+  'See docs/operations/restore.md#salvage-on-kubernetes.';
 
 /** Names the affected shards, the lost volumes, the volumes to keep, and the next step. */
 export function quorumLossText(loss: QuorumLoss, { pods, rejectedPods }: Observed): string {

@@ -102,7 +102,8 @@ function assertOneHistory(
   if (!isMarked && forks.every((fork) => historySequence > fork + 1)) return;
   throw rejection(
     `the object store may contain another history of cluster ${clusterId}, whose volumes were rolled back or cloned; ` +
-      'restore that history without a salvage, or remove it as docs/operations/snapshots.md describes',
+      'restore that history without a salvage, or remove it as described in ' +
+      'docs/operations/restore.md#volume-snapshots-and-velero',
   );
 }
 
