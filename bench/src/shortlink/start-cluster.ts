@@ -33,6 +33,7 @@ export async function startCluster(
     program,
     data: directory,
     set: settings,
+    hasAuditLog: true,
     isDetached: true,
   });
   processes.add(async () => cluster.stop());

@@ -135,7 +135,7 @@ async function storedBytes(plan: EventsPlan, cluster: TestCluster): Promise<Reco
 
 async function start(plan: EventsPlan, processes: Processes, keepDays: number, index: number): Promise<TestCluster> {
   const location = { directory: join(plan.directory, String(index)), basePort: plan.basePort + 20 * index };
-  const settings = keepDays === 0 ? [] : [`events.keepDays=${keepDays}`];
+  const settings = [`events.keepDays=${keepDays}`];
   return startCluster(processes, { ...location, nodes: plan.nodes, settings });
 }
 
