@@ -9,7 +9,6 @@ import {
   publicAttributes,
 } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges, PublicAttributeName } from '@shortlink/common/link-attributes.ts';
-import { imageUrlOf } from '../links/fields/check-attributes.ts';
 
 type Descriptions = Pick<LinkAttributeChanges, PublicAttributeName>;
 
@@ -29,20 +28,11 @@ export function fitDescriptions(row: Descriptions, warnings: string[]): Descript
 }
 
 function fitText(name: PublicAttributeName, text: string, warnings: string[]): string | undefined {
-  // A part of an ID could be the ID of another link, so the row fails instead.
-  if (name === 'externalId') return text;
-  if (name === 'cardImageUrl') return fitImageUrl(text, warnings);
+  // A part of an ID or a URL could name something else, so the row fails instead.
+  if (name === 'externalId' || name === 'cardImageUrl') return text;
   const fitted = truncated(text.toWellFormed(), publicAttributes[name].maxBytes);
   if (fitted.length < text.length) warnings.push(`the ${name} ${name.endsWith('s') ? 'were' : 'was'} shortened`);
   return fitted.replaceAll(/[^\P{Cc}\t\r\n]/gu, ' ');
-}
-
-function fitImageUrl(given: string, warnings: string[]): string | undefined {
-  const url = imageUrlOf(given);
-  if (url !== undefined && attributeProblem('cardImageUrl', url) === undefined) return url;
-  const { maxBytes } = publicAttributes.cardImageUrl;
-  warnings.push(`the card's image was ignored; it must be an HTTP or HTTPS URL of up to ${maxBytes} bytes`);
-  return undefined;
 }
 
 function fitLabels(name: PublicAttributeName, given: readonly string[], warnings: string[]): readonly string[] {

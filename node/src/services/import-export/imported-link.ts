@@ -3,7 +3,7 @@
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { attributesOf, levelOfAttribute, linkAttributeNames } from '@shortlink/common/link-attributes.ts';
+import { attributesOf } from '@shortlink/common/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
 import { encodeOrigin } from '@shortlink/common/link-origin.ts';
 import type { LinkOrigin } from '@shortlink/common/link-origin.ts';
@@ -85,9 +85,8 @@ type Caller = Pick<WriteOptions, 'actor'> &
   OwnerRestriction & { readonly isAdmin?: boolean | undefined; readonly defaultCreatorId?: string | undefined };
 
 /** Validates and converts a row. Returns undefined to skip an expired link without a code. @throws ServiceError invalid */
-export function candidateOf(context: CreateContext, given: ImportedLink, caller: Caller): Candidate | undefined {
+export function candidateOf(context: CreateContext, row: ImportedLink, caller: Caller): Candidate | undefined {
   const warnings: string[] = [];
-  const row = forLevel(given, levelOf(currentMap(context.shards)), warnings);
   const nowMs = context.clock.nowMs();
   const isExpired = row.removalReason === undefined && (row.expiresAtMs ?? Infinity) <= nowMs;
   if (isExpired && row.code === undefined) return undefined;
@@ -106,18 +105,12 @@ export function candidateOf(context: CreateContext, given: ImportedLink, caller:
   try {
     if (!isExpired) versions = versionsOf(context, whole, caller);
   } catch (error) {
-    warnings.push(`the history was ignored: ${asServiceError(error).message}`);
+    const { kind, message } = asServiceError(error);
+    // A valid history that needs a higher feature level can be imported later, but only while the link does not exist.
+    if (kind !== 'invalid') throw error;
+    warnings.push(`the history was ignored: ${message}`);
   }
   return withExpiredLink(context, whole, { code, domain, link, removal, versions, warnings, given: row });
-}
-
-/** Omits the attributes that the cluster cannot store yet. None of them restricts a link. */
-function forLevel(row: ImportedLink, level: number, warnings: string[]): ImportedLink {
-  const fields: LinkAttributeChanges = row;
-  const ignored = linkAttributeNames.filter((name) => levelOfAttribute(name) > level && fields[name]);
-  for (const name of ignored)
-    warnings.push(`${name} requires feature level ${levelOfAttribute(name)}, so it was ignored`);
-  return ignored.length === 0 ? row : { ...row, ...Object.fromEntries(ignored.map((name) => [name, undefined])) };
 }
 
 /** Gives an expired link its fields and its owner, unless the row only reserves a code. */

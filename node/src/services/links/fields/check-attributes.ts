@@ -110,15 +110,10 @@ function withCheckedUrls(request: LinkAttributeChanges, policy: DestinationPolic
 }
 
 /** No visitor is sent to an image and no node fetches it, so the policy for destinations does not apply. */
-export function imageUrlOf(given: string): string | undefined {
-  const url = URL.parse(given);
-  if (url === null || !['http:', 'https:'].includes(url.protocol)) return undefined;
-  return url.username === '' && url.password === '' ? url.href : undefined;
-}
-
 function checkImageUrl(given: string): string {
-  const url = imageUrlOf(given);
-  if (url !== undefined) return url;
+  const url = URL.parse(given);
+  const isHttp = url !== null && ['http:', 'https:'].includes(url.protocol);
+  if (isHttp && url.username === '' && url.password === '') return url.href;
   const message = 'cardImageUrl must be an HTTP or HTTPS URL without credentials, such as https://example.com/card.png';
   throw new ServiceError('invalid', message, { field: 'cardImageUrl' });
 }
