@@ -44,13 +44,7 @@ export const authOptions = {
   'auth.invitations': {
     field: 'spec.signIn.invitations',
     kind: 'bool',
-    help: 'Let administrators invite people. If it is not set, they can unless oidc.issuer is set. While invitations are off, invited people are suspended.',
-  },
-  'auth.keepInvitedAdmins': {
-    since: '0.11',
-    field: undefined,
-    kind: 'bool',
-    help: 'While invitations are off, keep the access of invited administrators until an administrator has used single sign-on. If it is not set, they keep it unless auth.invitations is false.',
+    help: 'Let administrators invite people. If it is not set, they can unless oidc.issuer is set. While invitations are off, invited people are suspended. If that is only because of oidc.issuer, invited administrators keep their access until an administrator has used single sign-on.',
   },
   'auth.invitedSessionDays': {
     field: 'spec.signIn.invitedSessionDays',

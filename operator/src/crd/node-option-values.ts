@@ -39,11 +39,14 @@ export function defaultInvitations({ spec, status }: ShortLinkCluster): boolean 
   return status?.defaultInvitations ?? (isExisting && spec.oidc !== undefined && spec.signIn === undefined);
 }
 
-/** The schema cannot express a default that depends on another field. */
+/**
+ * The schema cannot express a default that depends on another field. The empty value leaves the decision to the nodes, and
+ * unlike an omitted option, it changes the pod hash of a cluster that had invitations.
+ */
 function withInvitations(cluster: ShortLinkCluster): object {
   const { spec } = cluster;
   if (spec.oidc === undefined) return cluster;
-  const invitations = spec.signIn?.invitations ?? defaultInvitations(cluster);
+  const invitations = spec.signIn?.invitations ?? (defaultInvitations(cluster) ? true : '');
   return { spec: { ...spec, signIn: { ...spec.signIn, invitations } } };
 }
 

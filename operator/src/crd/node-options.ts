@@ -139,5 +139,4 @@ export const optionReleases: Readonly<Partial<Record<string, string>>> = {
   'node.declaredFile': '0.11',
   'peer.allowPlaintext': '0.11',
   'tls.peer.allowedNames': '0.11',
-  'auth.keepInvitedAdmins': '0.11',
 };

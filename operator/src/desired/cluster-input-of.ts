@@ -44,7 +44,7 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
     imagePullPolicy: pullPolicyOf(cluster, image),
     imagePullSecrets: (spec.imagePullSecrets ?? []).map(({ name }) => name),
     options: {
-      ...specOptions(cluster),
+      ...nodeOptionValues(cluster),
       ...(countryDatabase && { 'redirect.countryFile': `${paths.countries}/${countryDatabase.file}` }),
       ...(clientSecretRef && { 'oidc.clientSecretFile': `${paths.oidc}/${clientSecretRef.key}` }),
       ...(caSecretRef && { 'oidc.caFile': `${paths.oidcCa}/${caSecretRef.key}` }),
@@ -72,13 +72,6 @@ function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
     accountName: spec.serviceAccount?.name,
     podTemplate: overlayOf(spec.podTemplate),
   };
-}
-
-/** Nodes of 0.10 need an explicit `auth.invitations=false`, which alone would also suspend invited administrators. */
-function specOptions(cluster: ShortLinkCluster): PodInput['options'] {
-  const options = nodeOptionValues(cluster);
-  const isOffByDefault = options['auth.invitations'] === false && cluster.spec.signIn?.invitations === undefined;
-  return isOffByDefault ? { ...options, 'auth.keepInvitedAdmins': true } : options;
 }
 
 export function servesWithoutQuorum({ spec, status }: ShortLinkCluster): boolean {

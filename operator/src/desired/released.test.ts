@@ -64,25 +64,15 @@ describe('a cluster of release 0.10', () => {
       [existing, { invitations: true }, 'true'],
       [{ ...existing, defaultInvitations: true }, {}, 'true'],
       [{ ...existing, defaultInvitations: true }, { invitations: false }, 'false'],
-      [existing, {}, 'false'],
-      [created, {}, 'false'],
-      [undefined, undefined, 'false'],
-      [created, undefined, 'false'],
+      [existing, {}, ''],
+      [created, {}, ''],
+      [undefined, undefined, ''],
+      [created, undefined, ''],
       [created, { invitations: true }, 'true'],
     ])('the status %j and the signIn %j pass %s for invitations', (status, signIn, value) => {
       const { pod } = inputOf('minimal', { ...provider, signIn }, status);
       expect(optionVariables(pod)).toContainEqual({ name: 'SHORTLINK_AUTH_INVITATIONS', value });
       expect(podHash(pod) === releasedHash).toBe(value === 'true');
-    });
-
-    it.each([
-      [undefined, 'true'],
-      [{}, 'true'],
-      [{ invitations: false }, undefined],
-      [{ invitations: true }, undefined],
-    ])('the signIn %j passes %s for keeping invited administrators', (signIn, value) => {
-      const variables = optionVariables(inputOf('minimal', { ...provider, signIn }, created).pod);
-      expect(variables.find(({ name }) => name === 'SHORTLINK_AUTH_KEEP_INVITED_ADMINS')?.value).toBe(value);
     });
   });
 

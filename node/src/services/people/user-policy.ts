@@ -26,7 +26,6 @@ export interface SignInProfile extends Profile {
 export interface UserPolicy {
   /** Undefined if the option is not set. */
   readonly invitations: boolean | undefined;
-  readonly keepInvitedAdmins?: boolean | undefined;
   readonly issuer: string;
   /** Entries of the form `GROUP=ROLE`. */
   readonly roles: readonly string[];

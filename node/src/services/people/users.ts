@@ -71,10 +71,9 @@ export class Users {
     return this.#policy.invitations ?? this.#policy.issuer === '';
   }
 
-  /** An explicit `auth.invitations=false` admits none by default, because release 0.10 has rejected them under it. */
+  /** Configuring a provider must not lock everyone out. An explicit `auth.invitations=false` makes no exception. */
   get admitsStandIns(): boolean {
-    const { issuer, invitations, keepInvitedAdmins = invitations === undefined } = this.#policy;
-    return keepInvitedAdmins && issuer !== '' && !this.allowsInvitations;
+    return this.#policy.invitations === undefined && !this.allowsInvitations;
   }
 
   /** Suspends the invited administrators, because an administrator has signed in through the provider. */

@@ -149,8 +149,8 @@ test('a promotion widens no recorded key', async () => {
 
 describe('with a provider, and without the option auth.invitations', () => {
   /** Invites an administrator and a member before the provider is configured. */
-  async function start(invitations?: false, keepInvitedAdmins?: true) {
-    const people = await startPeople({ userOptions: { invitations, keepInvitedAdmins } });
+  async function start(invitations?: false) {
+    const people = await startPeople({ userOptions: { invitations } });
     const invite = async (address: string, role: Role) => {
       const allowing = vi.spyOn(people.api.users, 'allowsInvitations', 'get').mockReturnValue(true);
       const browser = await people.accept(await people.admin.inviteUser({ body: { email: address, role } }));
@@ -204,14 +204,6 @@ describe('with a provider, and without the option auth.invitations', () => {
       api.shards.nowMs += freshMs;
       expect(await rolesOf(...boss)).toEqual([role, role]);
     }
-  });
-
-  test('the options that the operator passes by default keep administrators until one has used the provider', async () => {
-    const { api, singleSignOn, boss, guest } = await start(false, true);
-    expect(await rolesOf(...boss, ...guest)).toEqual(['admin', 'admin', 401, 401]);
-    await singleSignOn({ groups: ['admins'] });
-    api.shards.nowMs += freshMs;
-    expect(await rolesOf(...boss)).toEqual([401, 401]);
   });
 
   test('an explicit false suspends administrators at once', async () => {
