@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the peer port closed. API tokens do not protect it: without mutual TLS, whoever reaches it can join the cluster.
+// Keeps the peer port closed. API tokens do not protect it: without mutual TLS, any host that reaches it can join the cluster.
 import { formatHostPort, isLoopback, parseHostPort } from '@shortlink/common/host-port.ts';
 import { environmentName, environmentPrefix } from '@shortlink/common/options.ts';
 import { parseNamedAddress } from './addresses.ts';

@@ -259,7 +259,7 @@ function admit(visit: Visit, match: Match, link: LinkWithOptions, to: GateRedire
   return card(visit, match, url, visited) ?? { kind: 'admitted', code: match.code, link, url, visited };
 }
 
-/** Whoever submits a form is a person, whatever their user agent says. */
+/** A submitted form counts as a person's visit, regardless of the user agent. */
 function card(
   visit: Visit,
   { code, resolution }: Match,

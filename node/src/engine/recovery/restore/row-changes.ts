@@ -31,7 +31,7 @@ export interface RowPlace {
 }
 
 export interface Change {
-  /** What the user is told. It is empty if the change has no visible effect of its own. */
+  /** The description in the restore's output. It is empty if the change has no visible effect of its own. */
   readonly listed: readonly { readonly kind: WithdrawalKind; readonly item: string }[];
   /** Whether a link that the restored state counts is gone afterwards. */
   readonly removesLink?: boolean;

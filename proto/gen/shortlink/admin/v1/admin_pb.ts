@@ -1126,7 +1126,7 @@ export type SalvageRequest = Message<"shortlink.admin.v1.SalvageRequest"> & {
   lostNodeIds: string[];
 
   /**
-   * Must include the responding node. All other nodes are told to reject clients.
+   * Must include the responding node. All other nodes are instructed to reject clients.
    *
    * @generated from field: repeated string survivor_node_ids = 3;
    */
