@@ -15,9 +15,9 @@ const ownState = 'parses only JSON that this node wrote to its own checksummed d
 /** Parsers that no fuzz target imports, each with the reason for its exemption. */
 const exempt: Readonly<Record<string, string>> = {
   'node/src/cli/output/chunk-file-text.ts': 'only prints decoded data; the chunk targets already fuzz the decoders',
-  'node/src/engine/client/link-cache/link-cache.ts': ownMemory,
-  'node/src/engine/client/link-cache/record-ring.ts': ownMemory,
-  'node/src/engine/client/link-cache/resolution-codec.ts': ownMemory,
+  'node/src/engine/links/cache/link-cache.ts': ownMemory,
+  'node/src/engine/links/cache/record-ring.ts': ownMemory,
+  'node/src/engine/links/cache/resolution-codec.ts': ownMemory,
   'node/src/engine/cluster/admin-requests.ts': byShape,
   'node/src/engine/cluster/group-control.ts': byEngine,
   'node/src/engine/cluster/membership-driver.ts': byShape,
@@ -29,8 +29,8 @@ const exempt: Readonly<Record<string, string>> = {
   'node/src/engine/recovery/restore/withdrawn-access.ts': 'ignores a JSON record unless it has the expected shape',
   'node/src/engine/storage/directory.ts': ownState,
   'node/src/servers/grpc/raw-service.ts': 'only calls the protobuf library and maps its errors to an error kind',
-  'node/src/services/admin/backup-record.ts': 'parses JSON from a replicated record that only nodes write',
-  'node/src/services/clicks/index/part-format.ts':
+  'node/src/services/admin/cluster/backup-record.ts': 'parses JSON from a replicated record that only nodes write',
+  'node/src/services/analytics/clicks/index/part-format.ts':
     'parses only parts that this node wrote, after verifying their checksums',
 };
 
@@ -45,7 +45,7 @@ function fuzzed(): ReadonlySet<string> {
   const found = new Set<string>();
   const visit = (file: string): void => {
     for (const { target, isInside } of importsOf(file, readSource(file))) {
-      const isTraversed = parsers.has(target) || isTest(target) || /\/statemachine\/(?:commands|reads)\//.test(target);
+      const isTraversed = parsers.has(target) || isTest(target) || /\/core\/.*\/(?:commands|reads)\//.test(target);
       if (!isInside || !isTraversed || found.has(target)) continue;
       found.add(target);
       visit(target);

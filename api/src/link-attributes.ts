@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the schemas of a link's optional fields from their table.
-import { publicAttributes, maxLabels } from '@shortlink/common/link-attributes.ts';
-import type { LinkAttributeChanges, LinkAttributes, PublicAttributeName } from '@shortlink/common/link-attributes.ts';
+import { publicAttributes, maxLabels } from '@shortlink/common/links/link-attributes.ts';
+import type {
+  LinkAttributeChanges,
+  LinkAttributes,
+  PublicAttributeName,
+} from '@shortlink/common/links/link-attributes.ts';
 import { z } from 'zod';
 import { boundedArray } from './schemas.ts';
 

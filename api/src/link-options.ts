@@ -7,9 +7,9 @@ import {
   mapTextOptions,
   optionAttributes,
   textOptions,
-} from '@shortlink/common/link-attributes.ts';
-import type { TextOptionName } from '@shortlink/common/link-attributes.ts';
-import { maxRules, ruleDevices } from '@shortlink/common/redirect-rules.ts';
+} from '@shortlink/common/links/link-attributes.ts';
+import type { TextOptionName } from '@shortlink/common/links/link-attributes.ts';
+import { maxRules, ruleDevices } from '@shortlink/common/links/redirect-rules.ts';
 import { z } from 'zod';
 import { boundedArray, timestamp, timestampMs } from './schemas.ts';
 

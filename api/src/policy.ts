@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The permissions that each kind of request requires from a token without a scope. HTTP operations and gRPC methods
 // name these rules, so that a grant means the same on both transports.
-import { joinCode } from '@shortlink/common/domains.ts';
+import { joinCode } from '@shortlink/common/links/domains.ts';
 import { keyText, read, write } from './permissions.ts';
 import type { Permission } from './permissions.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { flagsHelp } from '@shortlink/common/cli/help.ts';
 import { parseToolFlags } from '@shortlink/common/cli/tool-flags.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { isReleased, releasedVersions } from '../../compat/tools/releases.ts';
 import { urlSourceOf } from './urls/url-source.ts';
 import type { UrlSource } from './urls/url-source.ts';

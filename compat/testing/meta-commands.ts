@@ -2,7 +2,7 @@
 // Generates the meta group's commands for make-meta-effects.ts. A history includes commands that the cluster's level does
 // not allow yet, but a command has only the optional fields that a node would have set at that level.
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { formatTokenId } from '@shortlink/common/token-id.ts';
+import { formatTokenId } from '@shortlink/common/people/token-id.ts';
 import { levelMembers } from '../../node/src/core/cluster/apply-level.ts';
 import type { ClusterMap, NodeDescription } from '../../node/src/core/cluster/cluster-map.ts';
 import type { MetaCommand } from '../../node/src/core/cluster/meta-commands.ts';

@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { languages } from '../../console/src/text/translations/languages.ts';
-import { translations } from '../../node/src/services/domains/site/page-translations.ts';
+import { translations } from '../../node/src/services/links/domains/site/page-translations.ts';
 import { adminToken, useSite } from './testing/site.ts';
 import { capture, expectText, field, press, signIn } from './testing/steps.ts';
 

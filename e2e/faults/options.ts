@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { flagsHelp } from '@shortlink/common/cli/help.ts';
 import { parseOnlyFlags } from '@shortlink/common/cli/tool-flags.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { faults } from './kinds/all.ts';
 
 const names: readonly string[] = faults.map(({ name }) => name);

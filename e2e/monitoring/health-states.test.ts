@@ -2,9 +2,9 @@
 // Follows each health state from a node's report to every place that shows it. rules.e2e.ts covers the alerts.
 import { create } from '@bufbuild/protobuf';
 import type { Api } from '@shortlink/client';
+import { healthReasons, healthStates } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { healthReasons, healthStates } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { GetStatusResponseSchema } from '@shortlink/proto/admin.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { healthNotices } from '../../console/src/cluster/health-notices.ts';

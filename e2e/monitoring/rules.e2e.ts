@@ -4,7 +4,7 @@ import { globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { healthStates } from '@shortlink/common/health-states.ts';
+import { healthStates } from '@shortlink/common/admin/health-states.ts';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { root } from '../harness/program.ts';

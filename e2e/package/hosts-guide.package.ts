@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
-import { invitationIn } from '@shortlink/common/invitation-url.ts';
+import { invitationIn } from '@shortlink/common/people/invitation-url.ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { installServer } from '../../tools/ci/s3-servers.ts';
 import { buildBundledProgram } from '../harness/bundled-program.ts';

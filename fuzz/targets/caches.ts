@@ -2,14 +2,14 @@
 // Fuzz targets for Redis client commands and for the messages that cache threads exchange.
 import { isDeepStrictEqual } from 'node:util';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { matchesGlob } from '@shortlink/common/glob.ts';
+import { matchesGlob } from '@shortlink/common/data/glob.ts';
 import { cacheCodec } from '../../node/src/adapters/peers/cache-codec.ts';
 import type { CacheRequest, CacheResponse } from '../../node/src/ports/cache-peers.ts';
 import { encodeReply } from '../../node/src/servers/resp/reply.ts';
 import { ProtocolError, RequestReader } from '../../node/src/servers/resp/request-reader.ts';
 import type { RespRequest } from '../../node/src/servers/resp/request-reader.ts';
-import { executeBatch } from '../../node/src/services/caches/commands/table.ts';
-import { CacheStore } from '../../node/src/services/caches/store/cache-store.ts';
+import { executeBatch } from '../../node/src/services/data/caches/commands/table.ts';
+import { CacheStore } from '../../node/src/services/data/caches/store/cache-store.ts';
 import { codecTarget, textTarget } from '../base/target.ts';
 import type { Target } from '../base/target.ts';
 

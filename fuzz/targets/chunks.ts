@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fuzz targets for chunks. Each section of a chunk is also fuzzed separately, without checksum verification. This
 // models data that was already corrupt when the chunk was written.
-import { decodeChunkModel } from '../../node/src/core/chunk/links/chunk-model.ts';
 import { decodeStoredBlock } from '../../node/src/core/chunk/stored-block.ts';
 import { BlockIndex } from '../../node/src/core/chunk/tail/block-index.ts';
 import { decodeFooter, footerBytes } from '../../node/src/core/chunk/tail/chunk-footer.ts';
@@ -9,6 +8,7 @@ import { decodeChunkProperties } from '../../node/src/core/chunk/tail/chunk-prop
 import { FuseFilter } from '../../node/src/core/chunk/tail/fuse-filter.ts';
 import { buildChunk, codec, openBytes, sortedRows, verifyBytes } from '../../node/src/core/chunk/testing/chunks.ts';
 import { linkTombstoneRow, kvRow, plausibleLinks, rowsOfLinks } from '../../node/src/core/chunk/testing/state-rows.ts';
+import { decodeChunkModel } from '../../node/src/core/links/chunk/chunk-model.ts';
 import type { Target } from '../base/target.ts';
 
 const { bytes, summary } = buildChunk(

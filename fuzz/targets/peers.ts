@@ -36,8 +36,8 @@ import {
 } from '../../node/src/engine/wire/gateway-lease-codec.ts';
 import { decodeList, encodeList } from '../../node/src/engine/wire/shard-payload.ts';
 import type { PeerFrame } from '../../node/src/ports/peers.ts';
-import { decodeHubMessage, encodeHubMessage } from '../../node/src/services/rooms/room-codec.ts';
-import type { HubMessage } from '../../node/src/services/rooms/room-codec.ts';
+import { decodeHubMessage, encodeHubMessage } from '../../node/src/services/data/rooms/room-codec.ts';
+import type { HubMessage } from '../../node/src/services/data/rooms/room-codec.ts';
 import { withCrc32c } from '../base/seals.ts';
 import { codecTarget, sampled } from '../base/target.ts';
 import type { Target } from '../base/target.ts';

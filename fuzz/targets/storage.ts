@@ -19,28 +19,28 @@ import {
   encodeGarbageRecord,
   encodeMergeRecord,
 } from '../../node/src/core/lifecycle/records-codec.ts';
-import { resultFromDedupRow, encodeDedupRow } from '../../node/src/core/statemachine/dedup-row.ts';
-import { decodeEntry, encodeEntry } from '../../node/src/core/statemachine/entry-codec.ts';
-import { decodeAttributes, encodeAttributes } from '../../node/src/core/statemachine/rows/attribute-block.ts';
-import { BucketScanner } from '../../node/src/core/statemachine/rows/bucket-scanner.ts';
-import { addBlock, decodeClickRow, encodeClickRow } from '../../node/src/core/statemachine/rows/click-cells.ts';
-import type { Cells } from '../../node/src/core/statemachine/rows/click-cells.ts';
+import { addBlock, decodeClickRow, encodeClickRow } from '../../node/src/core/links/clicks/rows/click-cells.ts';
+import type { Cells } from '../../node/src/core/links/clicks/rows/click-cells.ts';
 import {
   decodeFloor,
   encodeFloor,
   encodeSegment,
   scanSegment,
   tagOf,
-} from '../../node/src/core/statemachine/rows/click-records.ts';
+} from '../../node/src/core/links/clicks/rows/click-records.ts';
+import { decodeAttributes, encodeAttributes } from '../../node/src/core/links/rows/attribute-block.ts';
 import {
   decodeFormerDestinations,
   encodeFormerDestinations,
-} from '../../node/src/core/statemachine/rows/former-destinations.ts';
+} from '../../node/src/core/links/rows/former-destinations.ts';
+import { decodeVersion, encodeVersion } from '../../node/src/core/links/rows/link-history.ts';
+import type { LinkVersion } from '../../node/src/core/links/rows/link-history.ts';
+import { decodeLinkRow, encodeDeadLink, encodeLiveLink } from '../../node/src/core/links/rows/link-row.ts';
+import { resultFromDedupRow, encodeDedupRow } from '../../node/src/core/statemachine/dedup-row.ts';
+import { decodeEntry, encodeEntry } from '../../node/src/core/statemachine/entry-codec.ts';
+import { BucketScanner } from '../../node/src/core/statemachine/rows/bucket-scanner.ts';
 import { decodeIndexRow, encodeIndexRow } from '../../node/src/core/statemachine/rows/index-row.ts';
 import { decodeKvValue, encodeKvValue } from '../../node/src/core/statemachine/rows/kv-row.ts';
-import { decodeVersion, encodeVersion } from '../../node/src/core/statemachine/rows/link-history.ts';
-import type { LinkVersion } from '../../node/src/core/statemachine/rows/link-history.ts';
-import { decodeLinkRow, encodeDeadLink, encodeLiveLink } from '../../node/src/core/statemachine/rows/link-row.ts';
 import { decodeRecordRow, encodeRecordRow, recordTombstone } from '../../node/src/core/statemachine/rows/record-row.ts';
 import {
   decodeBucket,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks the certificates, tokens and other files that a configuration names, for `shortlink node --check`.
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { readTogether } from './adapters/system/file-snapshot.ts';
 import { CountryDatabase } from './adapters/visitors/country-database.ts';
 import type { Config } from './config/options.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens the client-facing ports (redirects, the APIs and `live`), and closes them on shutdown.
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { problemIf } from '@shortlink/common/health-states.ts';
-import { checkedHostPort } from '@shortlink/common/host-port.ts';
+import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Logger } from 'pino';
 import { flowControlWindowBytes, widenServerWindows } from './adapters/peers/server-window.ts';
@@ -31,11 +31,11 @@ import type { ServedHosts } from './servers/served-hosts.ts';
 import { checkFree } from './servers/shared/listen.ts';
 import type { SharedReadiness } from './servers/shared/ready-route.ts';
 import { RemovalWatch } from './servers/shared/removal-watch.ts';
-import { CacheService } from './services/caches/caches.ts';
-import { captureProblem, startPublicHostRecorder } from './services/domains/public-url.ts';
+import { CacheService } from './services/data/caches/caches.ts';
+import type { CountBuffer } from './services/data/series/count-buffer.ts';
+import { storesStreams } from './services/data/streams/stores-streams.ts';
+import { captureProblem, startPublicHostRecorder } from './services/links/domains/public-url.ts';
 import { goLinkDomainSet } from './services/links/fields/link-domains.ts';
-import type { CountBuffer } from './services/series/count-buffer.ts';
-import { storesStreams } from './services/streams/stores-streams.ts';
 import type { LocalMetrics } from './telemetry/local-metrics.ts';
 import type { MetricsHub } from './telemetry/metrics-hub.ts';
 import { CacheWorker } from './threads/cache/cache-worker.ts';

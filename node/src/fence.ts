@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { emptyBytes } from '@shortlink/common/bytes.ts';
-import { decodeText } from '@shortlink/common/decode-text.ts';
-import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { HostPort } from '@shortlink/common/config/host-port.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import type { Logger } from 'pino';
 import { WatchedFiles } from './adapters/system/watched-files.ts';
 import { OpsServer } from './servers/ops-server.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { flushCompileCache } from 'node:module';
 import { getHeapStatistics } from 'node:v8';
-import { checkedHostPort } from '@shortlink/common/host-port.ts';
+import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
 import type { Logger } from 'pino';
 import { dataDirPaths, prepareDataDir, removePidFile, writePidFile } from './adapters/system/data-dir.ts';
 import { exitNow } from './adapters/system/exit-now.ts';

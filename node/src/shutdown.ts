@@ -8,7 +8,7 @@ import type { Logger } from 'pino';
 import type { ClientListeners } from './client-listeners.ts';
 import type { Config } from './config/options.ts';
 import type { OpsServer } from './servers/ops-server.ts';
-import type { CountBuffer } from './services/series/count-buffer.ts';
+import type { CountBuffer } from './services/data/series/count-buffer.ts';
 import type { ChunkThreads } from './threads/chunk/chunk-threads.ts';
 import type { EngineWorker } from './threads/engine/engine-worker.ts';
 

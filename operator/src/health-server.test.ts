@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { dualStackHost } from '@shortlink/common/host-port.ts';
+import { dualStackHost } from '@shortlink/common/config/host-port.ts';
 import { expect, it } from 'vitest';
 import { startHealthServer } from './health-server.ts';
 

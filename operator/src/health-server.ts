@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server, ServerResponse } from 'node:http';
 import { networkInterfaces } from 'node:os';
-import { uncached } from '@shortlink/common/cache-control.ts';
-import { dualStackHost } from '@shortlink/common/host-port.ts';
+import { dualStackHost } from '@shortlink/common/config/host-port.ts';
+import { uncached } from '@shortlink/common/links/cache-control.ts';
 
 export interface Health {
   /** Returns the reason why this process should be restarted, or undefined if it is healthy. */

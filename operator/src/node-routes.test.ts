@@ -6,7 +6,7 @@ import { create } from '@bufbuild/protobuf';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServerUnaryCall } from '@grpc/grpc-js';
 import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
-import type { KeyedCertificate } from '@shortlink/common/pki.ts';
+import type { KeyedCertificate } from '@shortlink/common/admin/pki.ts';
 import { AdminService, GetStatusResponseSchema } from '@shortlink/proto/admin.ts';
 import { addService } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceHandlers } from '@shortlink/proto/grpc-service.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { parseFlags } from '@shortlink/common/flags.ts';
-import { environmentLayer, environmentName, formatProblem, resolveOptions } from '@shortlink/common/options.ts';
-import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
+import { parseFlags } from '@shortlink/common/config/flags.ts';
+import { environmentLayer, environmentName, formatProblem, resolveOptions } from '@shortlink/common/config/options.ts';
+import type { OptionTable, RawValues } from '@shortlink/common/config/options.ts';
 import { defaultLeaseName } from './runtime/leader/lease.ts';
 
 /** The operator's options, set by flags or `SHORTLINK_OPERATOR_…` environment variables. */

@@ -2,7 +2,7 @@
 import type { KubeConfig } from '@kubernetes/client-node';
 import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { checkedHostPort } from '@shortlink/common/host-port.ts';
+import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
 import { GrpcClusterApi } from './adapters/grpc-cluster-api.ts';
 import { connectKube } from './adapters/kube/connect.ts';
 import type { Kube } from './adapters/kube/connect.ts';

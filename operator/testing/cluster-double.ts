@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ShardListing } from '@shortlink/common/admin/shard-listing.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { levelReleases, minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
-import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import { fenceAnnotation, nodeContainer, tlsPorts } from '../src/desired/names.ts';
 import type {
   JoinProblem,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Resharding, ReshardingEvent, ShardListing } from '@shortlink/common/shard-listing.ts';
+import type { Resharding, ReshardingEvent, ShardListing } from '@shortlink/common/admin/shard-listing.ts';
 import type { ReshardRequest } from '../src/ports/cluster-api.ts';
 import { ClusterError } from '../src/ports/cluster-api.ts';
 import type { ClusterModel } from './cluster-model.ts';

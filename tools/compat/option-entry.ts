@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionSpec } from '@shortlink/common/option-values.ts';
+import type { OptionSpec } from '@shortlink/common/config/option-values.ts';
 import { entry, namesOf } from './entry.ts';
 import type { Entry } from './entry.ts';
 

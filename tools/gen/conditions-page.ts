@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { healthReasons } from '@shortlink/common/health-states.ts';
+import { healthReasons } from '@shortlink/common/admin/health-states.ts';
 import { backupEventTable } from '../../operator/src/reconcile/status/backup-status.ts';
 import { conditionTable } from '../../operator/src/reconcile/status/condition-table.ts';
 import { eventReason, eventTable, failedEventReason } from '../../operator/src/reconcile/status/event-table.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionSpec } from '@shortlink/common/option-values.ts';
+import type { OptionSpec } from '@shortlink/common/config/option-values.ts';
 import { commonOptions } from '../../node/src/config/common-options.ts';
 import { variableOf } from '../../node/src/config/load.ts';
 import { options } from '../../node/src/config/options.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { healthStates, severities } from '@shortlink/common/health-states.ts';
+import { healthStates, severities } from '@shortlink/common/admin/health-states.ts';
 import { code, page, table } from './base/markdown.ts';
 
 const intro = `A node can keep serving requests while its uploads, checkpoints, backups, click commits or retention have stopped.
@@ -42,7 +42,7 @@ export function healthPage(): string {
       ]);
     return [...sections[severity], table(['reason', 'affects', 'meaning', 'what to do', 'alert'], rows)];
   });
-  return page('Health states', 'common/src/health-states.ts', [
+  return page('Health states', 'common/src/admin/health-states.ts', [
     intro,
     table(['where', 'what it shows'], places),
     ...states,

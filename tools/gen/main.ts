@@ -60,9 +60,10 @@ const outputs: readonly Generated[] = [
   booleanOptionsFile(),
   linkAttributesFile(),
   offensiveWordsFile(root),
-  ...['ab-tests', 'domains', 'link-aliases', 'link-status', 'short-urls', 'url-template', 'user-ids'].map((name) =>
-    clientCopy(root, name),
+  ...['ab-tests', 'domains', 'link-aliases', 'link-status', 'short-urls', 'url-template'].map((name) =>
+    clientCopy(root, `links/${name}`),
   ),
+  clientCopy(root, 'people/user-ids'),
   nodeOptionsFile(),
   crdSchemaFile(crd),
   crdTypesFile('ShortLinkCluster', crd),

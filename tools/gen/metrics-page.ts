@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { LabelValues, MetricDefinition, MetricTable } from '@shortlink/common/metric-table.ts';
+import type { LabelValues, MetricDefinition, MetricTable } from '@shortlink/common/admin/metric-table.ts';
 import { nodeMetrics } from '../../node/src/telemetry/metrics.ts';
 import { operatorMetricTables } from '../../operator/src/metric-tables.ts';
 import { code, page, table } from './base/markdown.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { NumberSpec, OptionSpec } from '@shortlink/common/option-values.ts';
+import type { NumberSpec, OptionSpec } from '@shortlink/common/config/option-values.ts';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { NodeOptionTable } from '../../node/src/config/node-option-spec.ts';

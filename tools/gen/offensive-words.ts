@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { cuss } from 'cuss';
 import type { Generated } from './base/generated.ts';
 
-const path = 'node/src/core/statemachine/codes/offensive-words.gen.ts';
+const path = 'node/src/core/links/codes/offensive-words.gen.ts';
 
 export function offensiveWordsFile(root: string): Generated {
   // The rating 0 marks words that are usually harmless. Words of two letters would match by accident.

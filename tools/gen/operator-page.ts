@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionSpec } from '@shortlink/common/option-values.ts';
+import type { OptionSpec } from '@shortlink/common/config/option-values.ts';
 import { operatorOptions, variableOf } from '../../operator/src/options.ts';
 import { clusterPermissions, leasePermissions, machinePermissions } from '../../operator/src/rbac/permissions.ts';
 import type { Permission } from '../../operator/src/rbac/permissions.ts';

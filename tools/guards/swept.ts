@@ -10,9 +10,9 @@ export const sweptSince = '1f290bf49';
 const sweptFiles = [
   'api/src/{permissions,policy}.ts',
   'importer/src/**',
-  'node/src/services/import-export/**',
+  'node/src/services/links/import-export/**',
   'node/src/{core/backup,engine/recovery/backup,engine/recovery/restore}/**',
-  'node/src/core/chunk/links/link-columns.ts',
+  'node/src/core/links/chunk/link-columns.ts',
   'node/src/engine/resharding/resharding-driver.ts',
   'node/src/servers/{auth,grpc,http/access,live,redirect,resp}/**',
   'node/src/servers/http/request/request-{authentication,credentials}.ts',

@@ -6,7 +6,7 @@ import { isGenerated, isTest, readSource, sourceFiles } from './tree.ts';
 /** The files that may match or edit message text, and whose text it is. */
 const exceptions: Readonly<Record<string, string>> = {
   'client/src/errors.ts': 'Deno, whose connection errors have no code',
-  'common/src/store-check-messages.ts': 'the messages that this file defines',
+  'common/src/admin/store-check-messages.ts': 'the messages that this file defines',
   'console/src/link/status-field.tsx': 'only the field names of the API, which are stable',
   'console/src/owners/owner-names.ts': 'only the IDs of people, which are stable',
   'console/src/people/merge-warnings.ts': 'only the IDs of people and keys, which are stable',
@@ -23,7 +23,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'node/src/cli/client/grpc-access.ts': 'grpc-js',
   'node/src/cli/client/grpc-tls.ts': 'OpenSSL and grpc-js',
   'node/src/servers/resp/reply.ts': 'only line breaks, which would end an error of the Redis protocol',
-  'node/src/services/caches/caches.ts': 'the Redis protocol, whose errors start with a code',
+  'node/src/services/data/caches/caches.ts': 'the Redis protocol, whose errors start with a code',
   'operator/src/adapters/kube/rest-pod-access.ts': 'the WebSocket library',
   'operator/src/ports/kube-api.ts': 'Kubernetes',
   'operator/src/reconcile/observe/warnings.ts': 'Kubernetes',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { globSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { MetricDefinition } from '@shortlink/common/metric-table.ts';
+import type { MetricDefinition } from '@shortlink/common/admin/metric-table.ts';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { nodeMetrics } from '../../node/src/telemetry/metrics.ts';

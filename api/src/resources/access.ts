@@ -2,7 +2,7 @@
 // Operations on API keys and browser sessions.
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { roles, rolesHelp } from '@shortlink/common/roles.ts';
+import { roles, rolesHelp } from '@shortlink/common/people/roles.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { scopes } from '../permissions.ts';

@@ -6,8 +6,8 @@ import {
   attentionMaxEntries,
   checksPerReport,
   turnAwayReasons,
-} from '@shortlink/common/attention.ts';
-import type { AttentionView } from '@shortlink/common/attention.ts';
+} from '@shortlink/common/analytics/attention.ts';
+import type { AttentionView } from '@shortlink/common/analytics/attention.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { dayOrTime } from '../day-or-time.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on caches and their keys.
-import { cacheLimits, cacheNamePattern } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits, cacheNamePattern } from '@shortlink/common/data/cache-limits.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { policy } from '../policy.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The response that contains click statistics.
-import { caveatTexts } from '@shortlink/common/click-caveats.ts';
-import type { Caveat } from '@shortlink/common/click-caveats.ts';
+import { caveatTexts } from '@shortlink/common/analytics/click-caveats.ts';
+import type { Caveat } from '@shortlink/common/analytics/click-caveats.ts';
 import { z } from 'zod';
 import { filterWarnings, natural, positive, timestamp } from '../schemas.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The schema of the cluster status.
-import { allWork, severities } from '@shortlink/common/health-states.ts';
+import { allWork, severities } from '@shortlink/common/admin/health-states.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { z } from 'zod';
 import { describedEnum, natural, nodeId, positive, timestamp } from '../schemas.ts';

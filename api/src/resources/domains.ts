@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on domains.
-import { domainLimits, restrictionsMax } from '@shortlink/common/domains.ts';
+import { domainLimits, restrictionsMax } from '@shortlink/common/links/domains.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { boundedArray } from '../schemas.ts';

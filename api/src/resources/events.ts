@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on the audit log.
-import { eventTypes, listMaxEvents } from '@shortlink/common/events.ts';
+import { eventTypes, listMaxEvents } from '@shortlink/common/admin/audit-events.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { cursor, filterWarnings, natural, nextCursor, pageLimit, timestamp, timestampMs } from '../schemas.ts';

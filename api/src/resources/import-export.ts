@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations that import and export links in bulk. Clients parse and write the files.
-import { domainLimits } from '@shortlink/common/domains.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { publicAttributeNames, settableOptionNames } from '@shortlink/common/link-attributes.ts';
+import { domainLimits } from '@shortlink/common/links/domains.ts';
+import { publicAttributeNames, settableOptionNames } from '@shortlink/common/links/link-attributes.ts';
 import { z } from 'zod';
 import { attributeFields } from '../link-attributes.ts';
 import { optionTransferFields } from '../link-options.ts';

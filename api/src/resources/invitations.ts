@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations that invite people, and that manage the browsers in which they are signed in.
-import { roles, rolesHelp } from '@shortlink/common/roles.ts';
-import { emailAddress } from '@shortlink/common/user-ids.ts';
+import { roles, rolesHelp } from '@shortlink/common/people/roles.ts';
+import { emailAddress } from '@shortlink/common/people/user-ids.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { timestamp, timestampMs } from '../schemas.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on short links.
 import { limits } from '@shortlink/common/limits.ts';
-import { linkStatuses } from '@shortlink/common/link-status.ts';
-import { qrCorrections, qrFormats, qrPixels } from '@shortlink/common/qr-options.ts';
+import { linkStatuses } from '@shortlink/common/links/link-status.ts';
+import { qrCorrections, qrFormats, qrPixels } from '@shortlink/common/links/qr-options.ts';
 import { z } from 'zod';
 import { dayOrTime } from '../day-or-time.ts';
 import { attributeChangeFields, attributeFields } from '../link-attributes.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations for single sign-on, users and their personal keys.
-import { roles } from '@shortlink/common/roles.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { boundedArray, positive, timestamp, timestampMs } from '../schemas.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { unusedCandidatesMax } from '@shortlink/common/attention.ts';
-import type { UnusedWarning } from '@shortlink/common/attention.ts';
+import { unusedCandidatesMax } from '@shortlink/common/analytics/attention.ts';
+import type { UnusedWarning } from '@shortlink/common/analytics/attention.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { maxLabels } from '@shortlink/common/link-attributes.ts';
-import { linkStatuses } from '@shortlink/common/link-status.ts';
+import { maxLabels } from '@shortlink/common/links/link-attributes.ts';
+import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import { z } from 'zod';
 import { dayOrTime } from '../day-or-time.ts';
 import { operation } from '../operation.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on counters and time series.
+import { resolutions } from '@shortlink/common/data/series.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { resolutions } from '@shortlink/common/series.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { policy } from '../policy.ts';

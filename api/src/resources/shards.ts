@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations that list, split and merge shards.
+import { reshardingEventKinds } from '@shortlink/common/admin/shard-listing.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { reshardingEventKinds } from '@shortlink/common/shard-listing.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { natural, positive } from '../schemas.ts';

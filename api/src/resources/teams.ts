@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on teams.
-import { teamEntriesMax, teamNamePattern, teamNameRule } from '@shortlink/common/team-names.ts';
+import { teamEntriesMax, teamNamePattern, teamNameRule } from '@shortlink/common/people/team-names.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { boundedArray, revision, ownerWarnings } from '../schemas.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on short-lived signed tokens.
-import { signedTokenLimits, tokenIdPattern } from '@shortlink/common/token-id.ts';
+import { signedTokenLimits, tokenIdPattern } from '@shortlink/common/people/token-id.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { boundedArray, positive, timestamp } from '../schemas.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on topics, which are partitioned streams, and on their consumer groups.
-import { topicLimits } from '@shortlink/common/topic-limits.ts';
+import { topicLimits } from '@shortlink/common/data/topic-limits.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { policy } from '../policy.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations on webhooks.
-import { pauseReasons, webhookLimits } from '@shortlink/common/webhooks.ts';
+import { pauseReasons, webhookLimits } from '@shortlink/common/admin/webhooks.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { boundedArray, describedEnum, natural, timestamp } from '../schemas.ts';

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { eventually } from '../../../e2e/harness/wait.ts';
-import { foldRoundMinMs } from '../../../node/src/services/clicks/fold/click-folder.ts';
+import { foldRoundMinMs } from '../../../node/src/services/analytics/clicks/fold/click-folder.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Processes } from '../machine/processes.ts';
 import { callJson } from '../shorteners/shortener.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
-import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
+import type { Link } from '../../../node/src/core/links/rows/link.ts';
 
 const seed = 20_261_128;
 const creators = 10_000;

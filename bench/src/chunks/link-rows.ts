@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import type { ChunkRow } from '../../../node/src/core/chunk/format/chunk-row.ts';
+import { encodeLiveLink } from '../../../node/src/core/links/rows/link-row.ts';
+import type { Link } from '../../../node/src/core/links/rows/link.ts';
 import { encodeIndexRow } from '../../../node/src/core/statemachine/rows/index-row.ts';
 import { creatorIndexSuffix, linkSuffix, namespaces } from '../../../node/src/core/statemachine/rows/keys.ts';
-import { encodeLiveLink } from '../../../node/src/core/statemachine/rows/link-row.ts';
-import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
 
 export function linkKey(code: string): Uint8Array {
   return concatBytes(Uint8Array.of(namespaces.link), linkSuffix(code));

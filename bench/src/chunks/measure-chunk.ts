@@ -12,8 +12,8 @@ import type { ChunkSummary } from '../../../node/src/core/chunk/chunk-writer.ts'
 import type { Block } from '../../../node/src/core/chunk/format/block.ts';
 import { describeStateRow } from '../../../node/src/core/chunk/rows/describe-state-row.ts';
 import { verifyChunk } from '../../../node/src/core/chunk/verify-chunk.ts';
+import type { Link } from '../../../node/src/core/links/rows/link.ts';
 import { namespaces } from '../../../node/src/core/statemachine/rows/keys.ts';
-import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
 import { linkKey, sortedRows } from './link-rows.ts';
 
 export interface ChunkSizes {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
+import type { Link } from '../../../node/src/core/links/rows/link.ts';
 import type { Processes } from '../machine/processes.ts';
 import { startPostgres } from '../postgres/postgres-server.ts';
 

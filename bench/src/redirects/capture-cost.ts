@@ -5,12 +5,12 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { systemClock } from '../../../node/src/adapters/system/system-clock.ts';
-import type { LinkResolution } from '../../../node/src/core/statemachine/reads/resolution.ts';
+import type { LinkResolution } from '../../../node/src/core/links/reads/resolution.ts';
 import { captureVisits } from '../../../node/src/servers/redirect/capture-visits.ts';
 import { RedirectServer } from '../../../node/src/servers/redirect/redirect-server.ts';
 import { newVisitMemory, VisitQueue } from '../../../node/src/servers/redirect/visit-queue.ts';
+import { VisitorClassifier } from '../../../node/src/services/analytics/visitors/visitors.ts';
 import { redirectOf } from '../../../node/src/services/links/visit/link-gate.ts';
-import { VisitorClassifier } from '../../../node/src/services/visitors/visitors.ts';
 import { noMetrics } from '../../../node/src/telemetry/sink.ts';
 import { interleave } from '../report/rounds.ts';
 

@@ -3,14 +3,14 @@
 // the JSON response. The rows are in memory.
 import { setImmediate } from 'node:timers/promises';
 import { assert } from '@shortlink/common/assert.ts';
-import type { Link } from '../../../node/src/core/statemachine/rows/link.ts';
+import type { Link } from '../../../node/src/core/links/rows/link.ts';
 import { statsJson } from '../../../node/src/servers/http/analytics/click-handlers.ts';
-import { dayMs } from '../../../node/src/services/click-storage/click-series.ts';
-import { ClickService } from '../../../node/src/services/clicks/clicks.ts';
-import { newClickReader } from '../../../node/src/services/clicks/query/click-reader.ts';
+import { dayMs } from '../../../node/src/services/analytics/click-storage/click-series.ts';
+import { ClickService } from '../../../node/src/services/analytics/clicks/clicks.ts';
+import { newClickReader } from '../../../node/src/services/analytics/clicks/query/click-reader.ts';
+import { referrerHost } from '../../../node/src/services/analytics/visitors/referrer.ts';
+import { classifyUserAgent } from '../../../node/src/services/analytics/visitors/user-agent.ts';
 import { fakeDependencies, FakeShards } from '../../../node/src/services/testing/fake-shards.ts';
-import { referrerHost } from '../../../node/src/services/visitors/referrer.ts';
-import { classifyUserAgent } from '../../../node/src/services/visitors/user-agent.ts';
 import { historyDays, historyVisits } from './click-history.ts';
 
 const options = { deadlineMs: Infinity };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { generatedUrls } from './generated-urls.ts';
 
 /** Each call starts at the first URL. The URLs of a file are finite. */

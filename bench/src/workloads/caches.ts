@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { cacheRoles } from '../../../e2e/harness/cache-owner.ts';
 import { startRedis } from '../../../e2e/harness/redis-server.ts';
 import { RespClient } from '../../../e2e/harness/resp-client.ts';

@@ -11,8 +11,8 @@ import { specOf } from '../../../node/src/core/statemachine/commands/table.ts';
 import { pointId } from '../../../node/src/core/statemachine/rows/point-id.ts';
 import { touchedMaxRows } from '../../../node/src/engine/recovery/backup/touched-rows.ts';
 import type { Shards } from '../../../node/src/ports/shards.ts';
-import { newCountBuffer } from '../../../node/src/services/series/count-buffer.ts';
-import type { SeriesShape } from '../../../node/src/services/series/pending-series.ts';
+import { newCountBuffer } from '../../../node/src/services/data/series/count-buffer.ts';
+import type { SeriesShape } from '../../../node/src/services/data/series/pending-series.ts';
 import { zipfRanks } from '../load/zipf.ts';
 import { renderTable } from '../report/text.ts';
 

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 import { describe, expect, it } from 'vitest';
+import type { KeyedCertificate, Validity } from '../admin/pki.ts';
 import { defined } from '../assert.ts';
-import type { KeyedCertificate, Validity } from '../pki.ts';
 import { nodePki } from './node-pki.ts';
 
 const dayMs = 86_400_000;

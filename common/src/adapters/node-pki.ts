@@ -34,7 +34,7 @@ import {
   Validity as AsnValidity,
   Version,
 } from '@peculiar/asn1-x509';
-import type { CertificateFacts, KeyedCertificate, Pki, Validity } from '../pki.ts';
+import type { CertificateFacts, KeyedCertificate, Pki, Validity } from '../admin/pki.ts';
 
 const commonName = '2.5.4.3';
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines CLI commands, and parses and validates their arguments and flags.
-import { parseFlags } from '../flags.ts';
-import { withoutLineEnd } from '../option-values.ts';
-import { environmentName, environmentPrefix, formatProblem, resolveOptions } from '../options.ts';
-import type { OptionLayer, OptionProblem, OptionTable, RawValues } from '../options.ts';
+import { parseFlags } from '../config/flags.ts';
+import { withoutLineEnd } from '../config/option-values.ts';
+import { environmentName, environmentPrefix, formatProblem, resolveOptions } from '../config/options.ts';
+import type { OptionLayer, OptionProblem, OptionTable, RawValues } from '../config/options.ts';
 import { CliError } from './exit-codes.ts';
 import type { Io } from './io.ts';
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Generates the `--help` text of a command and the overview of a program.
-import { describeDefault } from '../option-values.ts';
-import type { OptionSpec } from '../option-values.ts';
-import { environmentName, environmentPrefix } from '../options.ts';
-import type { OptionTable } from '../options.ts';
+import { describeDefault } from '../config/option-values.ts';
+import type { OptionSpec } from '../config/option-values.ts';
+import { environmentName, environmentPrefix } from '../config/options.ts';
+import type { OptionTable } from '../config/options.ts';
 import { flagVariables } from './command.ts';
 import type { Command } from './command.ts';
 import { exitCodes } from './exit-codes.ts';

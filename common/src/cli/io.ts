@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { escapeControls } from '../control-characters.ts';
+import { escapeControls } from '../text/control-characters.ts';
 import { onStdoutPipeClosed } from './closed-pipe.ts';
 import { exitCodes } from './exit-codes.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { nearest } from '../options.ts';
+import { nearest } from '../config/options.ts';
 import { withAliases } from './command.ts';
 import { CliError, exitCodes, systemFailure } from './exit-codes.ts';
 import { helpOf, overview } from './help.ts';

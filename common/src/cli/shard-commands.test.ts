@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
+import type { ShardListing } from '../admin/shard-listing.ts';
 import { defined } from '../assert.ts';
-import type { ShardListing } from '../shard-listing.ts';
 import type { Io } from './io.ts';
 import { waitForResharding } from './shard-commands.ts';
 

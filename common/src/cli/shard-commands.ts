@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The help, arguments, output and polling shared by the `shard` commands of the CLI and the kubectl plugin.
+import type { Resharding, ShardListing, ShardSummary, SplitRequest } from '../admin/shard-listing.ts';
 import { fromHex, utf8 } from '../bytes.ts';
-import type { OptionTable, RawValues } from '../options.ts';
-import type { Resharding, ShardListing, ShardSummary, SplitRequest } from '../shard-listing.ts';
-import { sizeText } from '../size-text.ts';
+import type { OptionTable, RawValues } from '../config/options.ts';
+import { sizeText } from '../text/size-text.ts';
 import { CliError } from './exit-codes.ts';
 import { clearProgress } from './io.ts';
 import type { Io } from './io.ts';

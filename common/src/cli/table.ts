@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { escapeCharacter, escapeControls } from '../control-characters.ts';
+import { escapeCharacter, escapeControls } from '../text/control-characters.ts';
 
 /**
  * Formats a table for the terminal. Each column is as wide as its widest cell, and columns are separated by two spaces.

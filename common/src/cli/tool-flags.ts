@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses the command line of tools without subcommands, such as load generators and benchmarks.
-import { parseFlags } from '../flags.ts';
-import { resolveOptions } from '../options.ts';
-import type { OptionTable, RawValues } from '../options.ts';
+import { parseFlags } from '../config/flags.ts';
+import { resolveOptions } from '../config/options.ts';
+import type { OptionTable, RawValues } from '../config/options.ts';
 import { flagProblem } from './command.ts';
 
 export interface ToolFlags<T extends OptionTable> {

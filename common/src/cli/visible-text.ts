@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Escapes user-supplied text for a terminal, which would otherwise interpret its control characters.
-import { escapeControls } from '../control-characters.ts';
+import { escapeControls } from '../text/control-characters.ts';
 
 /** Control and format characters, including bidirectional overrides and line separators. */
 const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu;

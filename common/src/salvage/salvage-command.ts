@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The flags and the output that `shortlink cluster salvage` and `kubectl shortlink salvage` share.
+import { bucketServiceOf, bucketUrlForms, checkObjectStoreUrl, secretNames } from '../admin/object-store-url.ts';
 import { defined } from '../assert.ts';
 import { CliError } from '../cli/exit-codes.ts';
 import { renderTable } from '../cli/table.ts';
-import { bucketServiceOf, bucketUrlForms, checkObjectStoreUrl, secretNames } from '../object-store-url.ts';
-import type { OptionTable, RawValues } from '../options.ts';
+import type { OptionTable, RawValues } from '../config/options.ts';
 import type { SalvageBucket } from './messages.ts';
 import { linkRollbackWarning } from './rollback-warning.ts';
 import type { SalvagedShard, SalvageReport } from './run-salvage.ts';

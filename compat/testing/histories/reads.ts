@@ -2,7 +2,7 @@
 // Calls every read operation of the API's table, with every link, domain, person, key and webhook of a history.
 import { routes } from '@shortlink/client/api-routes.gen.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { linkStatuses } from '@shortlink/common/link-status.ts';
+import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import type { Operation } from '../../../api/src/operation.ts';
 import { operations } from '../../../api/src/resources/all.ts';
 import { root } from './connection.ts';

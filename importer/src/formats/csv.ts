@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and writes CSV. General parsers treat an unclosed quote as the start of a cell that lasts until the end of the
 // file. This one reports that line and resumes at the next, so that one bad row does not hide the others.
-import { csvCell, guardFormulas } from '@shortlink/common/csv-cell.ts';
+import { csvCell, guardFormulas } from '@shortlink/common/text/csv-cell.ts';
 import { rowMaxLength } from '../model/source.ts';
 import { tooLong } from '../model/text.ts';
 import type { Line } from '../model/text.ts';

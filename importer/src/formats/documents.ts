@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses JSON, YAML and TOML documents, and returns the entries of their lists of links with their line numbers.
-import { parseBoundedYaml } from '@shortlink/common/yaml-bounds.ts';
+import { parseBoundedYaml } from '@shortlink/common/text/yaml-bounds.ts';
 import { redirectStatusOf } from '../fields/source-status.ts';
 import { checkJsonSize, itemsMax, tooMany } from '../model/bounds.ts';
 import { excerpt, ImportError } from '../model/source.ts';

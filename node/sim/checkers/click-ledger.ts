@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks that click statistics count each visit exactly once, before, during and after folds. Each process uses its own
 // referrer, so every referrer has known bounds: the visits that were recorded, and those that are known to be committed.
-import type { Summed } from '../../src/services/clicks/query/sum-query.ts';
+import type { Summed } from '../../src/services/analytics/clicks/query/sum-query.ts';
 import type { Violations } from './violations.ts';
 
 interface Account {

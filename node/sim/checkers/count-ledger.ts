@@ -3,7 +3,7 @@
 // so every sum has known bounds. The upper bound is the total that the process accepted. The lower bound is the total
 // that the process reported as committed. An accepted but uncommitted addition may be lost only in a crash.
 import type { Sums } from '../../src/core/statemachine/rows/series-row.ts';
-import type { SeriesValues } from '../../src/services/series/series-reader.ts';
+import type { SeriesValues } from '../../src/services/data/series/series-reader.ts';
 import type { Violations } from './violations.ts';
 
 /** The additions of one process to one series. */

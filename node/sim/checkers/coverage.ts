@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { StreamVerdict } from '../../src/core/statemachine/results/stream-result.ts';
 import type { ChunkEvent } from '../../src/engine/cold/base/chunk-context.ts';
-import type { StreamPage } from '../../src/services/streams/stream-page.ts';
+import type { StreamPage } from '../../src/services/data/streams/stream-page.ts';
 
 /** Only the profile of wrong-date.test.ts reaches this branch. */
 export const correctionMark = 'the time is corrected';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { EventType } from '@shortlink/common/events.ts';
+import type { EventType } from '@shortlink/common/admin/audit-events.ts';
 import type { AuditEvent } from '../../src/core/statemachine/rows/event-row.ts';
 import type { Violations } from './violations.ts';
 

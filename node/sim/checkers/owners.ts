@@ -2,8 +2,8 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { findShard } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../src/core/cluster/cluster-map.ts';
+import { inRange } from '../../src/core/links/codes/code-space.ts';
 import type { Entry } from '../../src/core/raft/model/types.ts';
-import { inRange } from '../../src/core/statemachine/codes/code-space.ts';
 import type { Command } from '../../src/core/statemachine/commands/table.ts';
 import { decodeEntry } from '../../src/core/statemachine/entry-codec.ts';
 import type { TurnWork } from '../../src/engine/host/turn-work.ts';

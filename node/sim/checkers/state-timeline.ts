@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import { decodeLinkRow } from '../../src/core/links/rows/link-row.ts';
 import { specOf } from '../../src/core/statemachine/commands/table.ts';
 import { decodeEntry } from '../../src/core/statemachine/entry-codec.ts';
 import { namespaces, shardStateKey } from '../../src/core/statemachine/rows/keys.ts';
 import type { PointRow } from '../../src/core/statemachine/rows/keys.ts';
 import { decodeKvValue } from '../../src/core/statemachine/rows/kv-row.ts';
-import { decodeLinkRow } from '../../src/core/statemachine/rows/link-row.ts';
 import { pointId } from '../../src/core/statemachine/rows/point-id.ts';
 import { hotGet } from '../../src/core/statemachine/state/generations.ts';
 import { decodeShardState } from '../../src/core/statemachine/state/shard-state.ts';

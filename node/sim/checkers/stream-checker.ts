@@ -3,7 +3,7 @@ import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import type { StreamResult } from '../../src/core/statemachine/results/stream-result.ts';
 import type { StreamHead } from '../../src/core/statemachine/rows/stream-head.ts';
 import { numberAfter } from '../../src/core/statemachine/rows/stream-retention.ts';
-import type { NumberedMessage, StreamPage } from '../../src/services/streams/stream-page.ts';
+import type { NumberedMessage, StreamPage } from '../../src/services/data/streams/stream-page.ts';
 import { StreamLimits } from './stream-limits.ts';
 import { orderProblem } from './stream-order.ts';
 import type { SentBatch } from './stream-order.ts';

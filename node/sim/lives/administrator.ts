@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plays an administrator who does not know which fault occurred, and only runs the commands that the health report names.
+import { healthStates } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { healthStates } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
-import { newAdminService } from '../../src/services/admin/nodes.ts';
+import { newAdminService } from '../../src/services/admin/cluster/nodes.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';
 import type { Installation } from './installation.ts';
 import type { NodeProcess } from './node-process.ts';

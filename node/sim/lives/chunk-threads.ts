@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Assembles what a node's chunk thread and cold thread run, on simulated ports.
-import { problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { pino } from 'pino';
 import type { Config } from '../../src/config/options.ts';
@@ -18,7 +18,7 @@ import { readReplicaRecords } from '../../src/engine/storage/directory.ts';
 import type { ChunkFiles } from '../../src/ports/chunk-files.ts';
 import type { KvReader } from '../../src/ports/kv-engine.ts';
 import type { Shards } from '../../src/ports/shards.ts';
-import { newBackupRecord } from '../../src/services/admin/backup-record.ts';
+import { newBackupRecord } from '../../src/services/admin/cluster/backup-record.ts';
 import { noMetrics } from '../../src/telemetry/sink.ts';
 import { meteredChunks } from '../../src/threads/chunk/chunk-metrics.ts';
 import { chunkWorkSettings } from '../../src/threads/chunk/chunk-settings.ts';

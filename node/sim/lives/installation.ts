@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { formatProblem } from '@shortlink/common/config/options.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { formatProblem } from '@shortlink/common/options.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import type { Config, FlatConfig } from '../../src/config/options.ts';
 import { awaitFinalCheckpoints } from '../../src/engine/recovery/backup/final-checkpoints.ts';
-import { newRecentProblems } from '../../src/services/admin/cluster-health.ts';
+import { newRecentProblems } from '../../src/services/admin/cluster/cluster-health.ts';
 import { FakePlatter } from '../disk/disk.ts';
 import { MemoryChunkFiles } from '../disk/memory-chunk-files.ts';
 import { Network } from '../network/network.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { healthStates } from '@shortlink/common/health-states.ts';
+import { healthStates } from '@shortlink/common/admin/health-states.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';
 import type { SimRandom } from '../world/sim-random.ts';
 import type { World } from '../world/world.ts';

@@ -189,7 +189,7 @@ export const lifeMutants: readonly LifeMutant[] = [
     source: [
       { file: 'engine/cluster/clock-requests.ts', from: 'request.force === true ? undefined', to: 'true ? undefined' },
       {
-        file: 'services/events/read-round.ts',
+        file: 'services/admin/audit-log/read-round.ts',
         from: 'skipGap(expiryIndexSuffix(Math.max(sinceMs, keptSinceMs), emptyBytes), gapEnd)',
         to: 'expiryIndexSuffix(sinceMs + (sinceMs >= atMs ? offsetMs : 0), emptyBytes)',
       },

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-import { problemIf } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Config } from '../../src/config/options.ts';
 import { ShardsClient } from '../../src/engine/client/shards-client.ts';
 import { silentObserver } from '../../src/engine/contract/engine-observer.ts';
 import { LeaseBoard } from '../../src/engine/contract/lease-board.ts';
-import { LinkVersions } from '../../src/engine/contract/link-versions.ts';
 import { ShardSignal } from '../../src/engine/contract/shard-signal.ts';
 import { Engine } from '../../src/engine/engine.ts';
+import { LinkVersions } from '../../src/engine/links/link-versions.ts';
 import type { Clock, Timers } from '../../src/ports/clock.ts';
 import type { ColdTier } from '../../src/ports/cold-tier.ts';
 import { callWithin } from '../../src/ports/deadline.ts';
 import type { PeerHandler } from '../../src/ports/peers.ts';
 import type { CallOptions } from '../../src/ports/shards.ts';
-import { ClickFolder } from '../../src/services/clicks/fold/click-folder.ts';
-import { ClickRecorder } from '../../src/services/clicks/record/click-recorder.ts';
+import { ClickFolder } from '../../src/services/analytics/clicks/fold/click-folder.ts';
+import { ClickRecorder } from '../../src/services/analytics/clicks/record/click-recorder.ts';
 import { AliasScan } from '../../src/services/links/aliases/alias-scan.ts';
 import { newLinksService } from '../../src/services/links/links.ts';
 import type { LinksService } from '../../src/services/links/links.ts';

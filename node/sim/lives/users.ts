@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { recordKinds, recordSuffix } from '../../src/core/statemachine/rows/record-row.ts';
-import { StoredClicks } from '../../src/services/click-storage/stored-clicks.ts';
-import { newClickReader } from '../../src/services/clicks/query/click-reader.ts';
-import { EventService } from '../../src/services/events/events.ts';
+import { EventService } from '../../src/services/admin/audit-log/events.ts';
+import { StoredClicks } from '../../src/services/analytics/click-storage/stored-clicks.ts';
+import { newClickReader } from '../../src/services/analytics/clicks/query/click-reader.ts';
 import { newRedirectService } from '../../src/services/links/visit/redirect.ts';
 import { Sessions } from '../../src/services/people/sessions.ts';
 import { linearizable } from '../../src/services/shared/dependencies.ts';

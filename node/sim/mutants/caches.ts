@@ -3,7 +3,7 @@
 import type { Mutation, Mutant } from '../run/mutant.ts';
 import type { FaultName } from '../run/profile.ts';
 
-const host = 'services/caches/cache-host.ts';
+const host = 'services/data/caches/cache-host.ts';
 
 function withFaults(...faults: readonly FaultName[]): Mutation {
   const light = { clients: 1, thinkMs: 5000, chunks: undefined, chunkFaults: [], faultsFromStart: false };
@@ -17,7 +17,7 @@ export const cacheMutants: readonly Mutant[] = [
     breaks: 'cached values',
     source: [
       {
-        file: 'services/caches/handover.ts',
+        file: 'services/data/caches/handover.ts',
         from: 'Math.min(expiresAtMs - startMs, Number.MAX_SAFE_INTEGER)',
         // The TTL that the simulated clients set.
         to: '3000',
@@ -38,7 +38,9 @@ export const cacheMutants: readonly Mutant[] = [
     knownFrom: 'invariant CA-I2: an increment would count twice',
     breaks: 'cached increments',
     alsoAccepts: ['cached values'],
-    source: [{ file: 'services/caches/cache-node.ts', from: "if (response.type === 'unknown')", to: 'if (false)' }],
+    source: [
+      { file: 'services/data/caches/cache-node.ts', from: "if (response.type === 'unknown')", to: 'if (false)' },
+    ],
     mutation: withFaults('break streams', 'lossy link'),
   },
 ];

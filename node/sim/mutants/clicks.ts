@@ -17,7 +17,7 @@ export const clickMutants: readonly Mutant[] = [
     breaks: 'clicks once',
     source: [
       {
-        file: 'core/statemachine/commands/clicks/fold-clicks.ts',
+        file: 'core/links/clicks/commands/fold-clicks.ts',
         from: ' || (head.folded?.position ?? 0) !== from',
         to: '',
       },
@@ -31,7 +31,7 @@ export const clickMutants: readonly Mutant[] = [
     likelySeed: 4,
     source: [
       {
-        file: 'services/clicks/read/read-series.ts',
+        file: 'services/analytics/clicks/read/read-series.ts',
         from: '...unfolded(entries, head).filter',
         to: '...entries.filter',
       },
@@ -44,7 +44,7 @@ export const clickMutants: readonly Mutant[] = [
     breaks: 'clicks kept',
     source: [
       {
-        file: 'services/clicks/fold/fold-partitions.ts',
+        file: 'services/analytics/clicks/fold/fold-partitions.ts',
         from: '  const purged = heads.filter(',
         to: '  await stored.scanSegments(await stored.floor(), partitions, (one) => segments.push(one));\n  const purged = heads.filter(',
       },
@@ -57,7 +57,7 @@ export const clickMutants: readonly Mutant[] = [
     breaks: 'clicks reported',
     source: [
       {
-        file: 'core/statemachine/commands/clicks/click-reports.ts',
+        file: 'core/links/clicks/commands/click-reports.ts',
         from: 'isErasedHead(heads[i]?.get())',
         to: 'heads[i]?.get() !== undefined',
       },

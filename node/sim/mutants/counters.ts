@@ -29,7 +29,9 @@ export const counterMutants: readonly Mutant[] = [
     likelySeed: 2,
     knownFrom: 'invariant N-I3: a read adds an in-flight batch only if the stored rows do not already include it',
     breaks: 'counts once',
-    source: [{ file: 'services/series/series-reader.ts', from: "inclusionOf(item, page) === 'missing'", to: 'true' }],
+    source: [
+      { file: 'services/data/series/series-reader.ts', from: "inclusionOf(item, page) === 'missing'", to: 'true' },
+    ],
     mutation: { profile },
   },
   {
@@ -37,7 +39,7 @@ export const counterMutants: readonly Mutant[] = [
     likelySeed: 7,
     knownFrom: 'invariant N-I2: a batch is retried until it is acknowledged',
     breaks: 'counts converge',
-    source: [{ file: 'services/series/batch-buffer.ts', from: '      return false;', to: '      return true;' }],
+    source: [{ file: 'services/data/series/batch-buffer.ts', from: '      return false;', to: '      return true;' }],
     mutation: { profile },
   },
 ];

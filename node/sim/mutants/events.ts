@@ -5,7 +5,7 @@ import { busyShard } from './base/profiles.ts';
 
 const settings = { clients: 1, thinkMs: 2000, hasEvents: true };
 const profile = busyShard(['crash', 'isolate'], settings);
-const file = 'core/statemachine/link-events.ts';
+const file = 'core/links/events/link-events.ts';
 
 export const eventMutants: readonly Mutant[] = [
   {
@@ -26,7 +26,7 @@ export const eventMutants: readonly Mutant[] = [
     name: 'a cursor of events is advanced past the newest event of a shard',
     knownFrom: 'invariant EV-I2: a consumer never skips an event, even if the shards have different clock times',
     breaks: 'events once',
-    source: [{ file: 'services/events/read-round.ts', from: 'isCut ? end : last', to: 'end ?? last' }],
+    source: [{ file: 'services/admin/audit-log/read-round.ts', from: 'isCut ? end : last', to: 'end ?? last' }],
     mutation: { profile: busyShard(['clock drift', 'clock jump'], { ...settings, initialShards: 4 }) },
   },
 ];

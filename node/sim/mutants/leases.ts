@@ -34,7 +34,7 @@ export const leaseMutants: readonly Mutant[] = [
     knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
     source: [
       {
-        file: 'core/statemachine/commands/links/restore-link.ts',
+        file: 'core/links/commands/restore-link.ts',
         from: '...changesLink,',
         to: '...changesLink, changedRedirects: () => [],',
       },
@@ -45,7 +45,7 @@ export const leaseMutants: readonly Mutant[] = [
     knownFrom: 'invariant L-I1: every command that changes a link must wait for the lease holders',
     source: [
       {
-        file: 'core/statemachine/commands/links/replace-link.ts',
+        file: 'core/links/commands/replace-link.ts',
         from: '...changesLink,',
         to: '...changesLink, changedRedirects: () => [],',
       },
@@ -91,12 +91,12 @@ export const leaseMutants: readonly Mutant[] = [
     knownFrom: 'invariant L-I6: a lease read checks whether a change to the link is in progress',
     source: [
       {
-        file: 'engine/client/link-cache/leased-link-reader.ts',
+        file: 'engine/links/cache/leased-link-reader.ts',
         from: 'if (lease === undefined || versions.isChanging(bucket)) return undefined;',
         to: 'if (lease === undefined) return undefined;',
       },
       {
-        file: 'engine/client/link-cache/leased-link-reader.ts',
+        file: 'engine/links/cache/leased-link-reader.ts',
         from: "link?.kind !== 'link' || versions.isChanging(bucket)",
         to: "link?.kind !== 'link'",
       },
@@ -108,7 +108,7 @@ export const leaseMutants: readonly Mutant[] = [
     breaks: 'linearizability',
     source: [
       {
-        file: 'engine/client/link-cache/local-chunk-reader.ts',
+        file: 'engine/links/cache/local-chunk-reader.ts',
         from: "if (row === 'unknown') return undefined;",
         to: "if (row === 'unknown') continue;",
       },
@@ -190,7 +190,7 @@ export const leaseMutants: readonly Mutant[] = [
     breaks: 'expiry',
     source: [
       {
-        file: 'engine/client/link-cache/leased-resolver.ts',
+        file: 'engine/links/cache/leased-resolver.ts',
         from: 'resolutionAt(resolution, expiryClockMs(lease, nowMs))',
         to: 'resolutionAt(resolution, clock.nowMs())',
       },

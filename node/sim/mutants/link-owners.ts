@@ -13,7 +13,7 @@ export const linkOwnerMutants: readonly Mutant[] = [
     breaks: 'link owners',
     source: [
       {
-        file: 'core/statemachine/commands/links/transfer-link.ts',
+        file: 'core/links/commands/transfer-link.ts',
         from: '...changesLink,',
         to: '...changesLink, existingLinks: () => [],',
       },
@@ -26,7 +26,7 @@ export const linkOwnerMutants: readonly Mutant[] = [
     breaks: 'link owners',
     source: [
       {
-        file: 'core/statemachine/commands/links/transfer-link.ts',
+        file: 'core/links/commands/transfer-link.ts',
         from: '...changesLink,',
         to: '...changesLink, changedRedirects: () => [],',
       },
@@ -39,7 +39,7 @@ export const linkOwnerMutants: readonly Mutant[] = [
     breaks: 'blocked links',
     source: [
       {
-        file: 'core/statemachine/commands/links/block-link.ts',
+        file: 'core/links/commands/block-link.ts',
         from: 'links: changesLink,',
         to: 'links: { ...changesLink, changedRedirects: () => [] },',
       },
@@ -50,7 +50,7 @@ export const linkOwnerMutants: readonly Mutant[] = [
     name: 'a blocked link accepts changes',
     knownFrom: 'a blocked link must stay blocked until it is explicitly unblocked',
     breaks: 'blocked links',
-    source: [{ file: 'core/statemachine/commands/links/link-rows.ts', from: 'if (isBlocked(row))', to: 'if (false)' }],
+    source: [{ file: 'core/links/commands/link-rows.ts', from: 'if (isBlocked(row))', to: 'if (false)' }],
     mutation,
   },
   {
@@ -59,7 +59,7 @@ export const linkOwnerMutants: readonly Mutant[] = [
     breaks: 'expired links',
     source: [
       {
-        file: 'core/statemachine/commands/links/collect-expired.ts',
+        file: 'core/links/commands/collect-expired.ts',
         from: 'context.state.level >= expiredLinkLevel',
         to: 'false',
       },

@@ -3,7 +3,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { decodeChunkRecord, encodeChunkRecord } from '../../src/core/lifecycle/records-codec.ts';
 import type { ChunkRecord } from '../../src/core/lifecycle/types.ts';
-import type { ColdFound, ColdNeed } from '../../src/core/statemachine/reads/cold-overlay.ts';
+import type { ColdFound, ColdNeed } from '../../src/core/statemachine/reads/base/cold-overlay.ts';
 import { generationRangesThrough, namespaces } from '../../src/core/statemachine/rows/keys.ts';
 import type { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import type { KvReader, Row } from '../../src/ports/kv-engine.ts';

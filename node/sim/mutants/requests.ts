@@ -99,7 +99,7 @@ export const requestMutants: readonly Mutant[] = [
     breaks: 'batches',
     source: [
       {
-        file: 'core/statemachine/commands/links/create-links.ts',
+        file: 'core/links/commands/create-links.ts',
         from: 'const dedup = linkDedups?.[row];',
         to: 'const dedup = undefined;',
       },

@@ -145,7 +145,7 @@ export const reshardingMutants: readonly Mutant[] = [
     breaks: 'erasure',
     source: [
       {
-        file: 'engine/cold/merge/find-purged-links.ts',
+        file: 'engine/links/find-purged-links.ts',
         from: 'if (chunk !== undefined &&',
         to: 'if (chunk?.level === 0 &&',
       },

@@ -3,7 +3,7 @@
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';
 
-const file = 'services/rooms/room-hub.ts';
+const file = 'services/data/rooms/room-hub.ts';
 const mutation = { profile: (profile: Profile): Profile => ({ ...profile, hasRooms: true }) };
 
 export const roomMutants: readonly Mutant[] = [

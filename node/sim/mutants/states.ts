@@ -20,12 +20,12 @@ export const stateMutants: readonly Mutant[] = [
     breaks: 'unique codes',
     source: [
       {
-        file: 'core/statemachine/commands/links/create-link.ts',
+        file: 'core/links/commands/create-link.ts',
         from: 'const isFree =',
         to: 'const isFree = command.generated ||',
       },
       // Shrink the code space, so that collisions occur within seconds.
-      { file: 'core/statemachine/codes/code-space.ts', from: 'return draw % bound;', to: 'return draw % 256;' },
+      { file: 'core/links/codes/code-space.ts', from: 'return draw % bound;', to: 'return draw % 256;' },
     ],
     mutation: { profile: busyShard([]) },
   },

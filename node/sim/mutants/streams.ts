@@ -76,7 +76,7 @@ export const streamMutants: readonly Mutant[] = [
     likelySeed: 3,
     source: [
       {
-        file: 'services/streams/stream-tails.ts',
+        file: 'services/data/streams/stream-tails.ts',
         from: 'readWithin(this.#tools.clock, readTimeoutMs)',
         to: "readWithin(this.#tools.clock, readTimeoutMs, 'stale')",
       },

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Mutants of the reads that watches perform. A simulated watcher must detect each bug when it receives a bookmark.
-import type { ReadResult } from '../../src/core/statemachine/reads/reads.ts';
+import type { ReadResult } from '../../src/core/statemachine/reads/base/reads.ts';
 import type { Shards } from '../../src/ports/shards.ts';
 import type { Mutant } from '../run/mutant.ts';
 import type { Profile } from '../run/profile.ts';

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
-import type { LocalChunkReader } from '../../src/engine/client/link-cache/local-chunk-reader.ts';
 import type { EngineConfig } from '../../src/engine/contract/engine-config.ts';
 import { silentObserver } from '../../src/engine/contract/engine-observer.ts';
 import { LeaseBoard } from '../../src/engine/contract/lease-board.ts';
-import { LinkVersions } from '../../src/engine/contract/link-versions.ts';
 import { ShardSignal } from '../../src/engine/contract/shard-signal.ts';
 import { Engine } from '../../src/engine/engine.ts';
 import type { Turn } from '../../src/engine/host/turn.ts';
+import type { LocalChunkReader } from '../../src/engine/links/cache/local-chunk-reader.ts';
+import { LinkVersions } from '../../src/engine/links/link-versions.ts';
 import { guardRetryPolicy, newFormationGuard } from '../../src/engine/recovery/backup/formation-guard.ts';
 import type { Backups } from '../../src/ports/backups.ts';
 import type { ChunkMaintenance } from '../../src/ports/chunk-maintenance.ts';

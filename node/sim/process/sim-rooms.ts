@@ -2,7 +2,7 @@
 import type { FromRelay, ToRelay } from '../../src/engine/channel/relay.ts';
 import { SessionChannel } from '../../src/engine/channel/session-channel.ts';
 import type { Rooms } from '../../src/ports/rooms.ts';
-import { RoomHub } from '../../src/services/rooms/room-hub.ts';
+import { RoomHub } from '../../src/services/data/rooms/room-hub.ts';
 import type { World } from '../world/world.ts';
 import type { SimProcess } from './sim-process.ts';
 import { connectThreads, soonOf } from './threads.ts';

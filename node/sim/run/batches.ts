@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Link } from '../../src/core/statemachine/rows/link.ts';
+import type { Link } from '../../src/core/links/rows/link.ts';
 import type { NewLink } from '../../src/services/links/fields/link-fields.ts';
 import type { CreateOutcome } from '../../src/services/links/write/create-request.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import type { CacheArgs, CacheReply } from '../../src/ports/cache-peers.ts';

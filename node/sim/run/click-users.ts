@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import { partitionOf } from '../../src/core/statemachine/rows/click-records.ts';
+import { partitionOf } from '../../src/core/links/clicks/rows/click-records.ts';
 import { seriesRoutingKey } from '../../src/core/statemachine/rows/series-row.ts';
-import { overviewSeries } from '../../src/services/click-storage/click-series.ts';
-import { ClickFolder } from '../../src/services/clicks/fold/click-folder.ts';
-import { foldPartitions } from '../../src/services/clicks/fold/fold-partitions.ts';
-import { newClickReader } from '../../src/services/clicks/query/click-reader.ts';
-import { periodOf } from '../../src/services/clicks/read/click-period.ts';
-import { ClickRecorder } from '../../src/services/clicks/record/click-recorder.ts';
-import { hasClickEvents } from '../../src/services/events/click-event-level.ts';
-import type { EventPage } from '../../src/services/events/events.ts';
+import { hasClickEvents } from '../../src/services/admin/audit-log/click-event-level.ts';
+import type { EventPage } from '../../src/services/admin/audit-log/events.ts';
+import { overviewSeries } from '../../src/services/analytics/click-storage/click-series.ts';
+import { ClickFolder } from '../../src/services/analytics/clicks/fold/click-folder.ts';
+import { foldPartitions } from '../../src/services/analytics/clicks/fold/fold-partitions.ts';
+import { newClickReader } from '../../src/services/analytics/clicks/query/click-reader.ts';
+import { periodOf } from '../../src/services/analytics/clicks/read/click-period.ts';
+import { ClickRecorder } from '../../src/services/analytics/clicks/record/click-recorder.ts';
 import { currentMap, shardOfKey } from '../../src/services/shared/find-shard.ts';
 import { linkSeries } from '../../src/services/shared/link-series.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { bucketMs, resolutions } from '@shortlink/common/series.ts';
+import { bucketMs, resolutions } from '@shortlink/common/data/series.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
 import { asServiceError } from '../../src/services/shared/result-errors.ts';
 import { CountLedger, sumsOf } from '../checkers/count-ledger.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { EventType } from '@shortlink/common/admin/audit-events.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import type { EventType } from '@shortlink/common/events.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { AuditEvent } from '../../src/core/statemachine/rows/event-row.ts';
 import { EventLedger } from '../checkers/event-ledger.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Link } from '../../src/core/statemachine/rows/link.ts';
+import type { Link } from '../../src/core/links/rows/link.ts';
 import type { Violations } from '../checkers/violations.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';

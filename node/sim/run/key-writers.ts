@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
-import type { KvWriteResult, KvWriteRequest } from '../../src/services/kv/write-many.ts';
+import type { KvWriteResult, KvWriteRequest } from '../../src/services/data/kv/write-many.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { History, OperationInput, RecordedOperation } from '../world/history.ts';
 import type { SimRandom } from '../world/sim-random.ts';

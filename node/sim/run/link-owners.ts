@@ -3,7 +3,7 @@
 // own links.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClusterMap } from '../../src/core/cluster/cluster-map.ts';
-import type { WatchEvent } from '../../src/services/watch/watch.ts';
+import type { WatchEvent } from '../../src/services/data/watch/watch.ts';
 import type { Gateway } from '../process/gateway.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import type { SimRandom } from '../world/sim-random.ts';

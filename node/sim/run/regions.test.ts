@@ -4,9 +4,9 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { homeOf } from '../../src/core/cluster/regions.ts';
-import { middleCode } from '../../src/core/statemachine/codes/code-space.ts';
+import { middleCode } from '../../src/core/links/codes/code-space.ts';
 import type { AdminRequest } from '../../src/ports/admin.ts';
-import { sampleSite } from '../../src/services/domains/site/testing/sample-site.ts';
+import { sampleSite } from '../../src/services/links/domains/site/testing/sample-site.ts';
 import { shardOfCode } from '../../src/services/shared/find-shard.ts';
 import { Violations } from '../checkers/violations.ts';
 import type { SimNode } from '../process/sim-node.ts';

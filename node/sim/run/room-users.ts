@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { matchesGlob } from '@shortlink/common/data/glob.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { matchesGlob } from '@shortlink/common/glob.ts';
 import type { Rooms, SubscribeRequest } from '../../src/ports/rooms.ts';
 import { RoomChecker } from '../checkers/room-checker.ts';
 import type { Subscriber } from '../checkers/room-checker.ts';

@@ -4,7 +4,7 @@ import type { StreamResult } from '../../src/core/statemachine/results/stream-re
 import type { StreamSettings } from '../../src/core/statemachine/rows/stream-head.ts';
 import { keepAll } from '../../src/core/statemachine/rows/stream-retention.ts';
 import type { Retention } from '../../src/core/statemachine/rows/stream-retention.ts';
-import type { Append, StreamChange, StreamService } from '../../src/services/streams/streams.ts';
+import type { Append, StreamChange, StreamService } from '../../src/services/data/streams/streams.ts';
 import type { Coverage } from '../checkers/coverage.ts';
 import { StreamChecker } from '../checkers/stream-checker.ts';
 import type { Observation } from '../checkers/stream-checker.ts';

@@ -3,8 +3,8 @@ import * as files from 'node:fs';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { decodeText } from '@shortlink/common/decode-text.ts';
-import { readSmallFile } from '@shortlink/common/read-small-file.ts';
+import { readSmallFile } from '@shortlink/common/config/read-small-file.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 
 /** Implements `Io.readSecret`. Ctrl-C and Ctrl-D yield an empty reply. @throws CliError */
 export async function readSecret(question: string): Promise<string> {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates the names and addresses in options such as `node.name` and `cluster.initialNodes`.
 import { isIP } from 'node:net';
-import { isWildcard, parseHostPort } from '@shortlink/common/host-port.ts';
+import { isWildcard, parseHostPort } from '@shortlink/common/config/host-port.ts';
 
 export interface NamedAddress {
   readonly name: string;

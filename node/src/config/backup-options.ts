@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { bucketServiceOf } from '@shortlink/common/object-store-url.ts';
-import type { Nested, Values } from '@shortlink/common/options.ts';
+import { bucketServiceOf } from '@shortlink/common/admin/object-store-url.ts';
+import type { Nested, Values } from '@shortlink/common/config/options.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 import { objectStoreOptions } from './object-store-options.ts';
 

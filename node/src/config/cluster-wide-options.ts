@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the options that must be carried over to an added node, or to the nodes of a restored cluster.
-import { formatOption } from '@shortlink/common/option-values.ts';
-import type { OptionSpec, OptionValue } from '@shortlink/common/option-values.ts';
+import { formatOption } from '@shortlink/common/config/option-values.ts';
+import type { OptionSpec, OptionValue } from '@shortlink/common/config/option-values.ts';
 import { normalize } from './normalize.ts';
 import { options } from './options.ts';
 import type { Config, RawConfig } from './options.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lowers cache sizes and `redirect.maxConnections` to fit the available memory and file descriptors, and divides the
 // descriptors among the listeners.
-import { formatOption } from '@shortlink/common/option-values.ts';
+import { formatOption } from '@shortlink/common/config/option-values.ts';
 import { options } from './options.ts';
 import type { Config } from './options.ts';
 

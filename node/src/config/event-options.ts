@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { eventKeepMaxDays } from '@shortlink/common/events.ts';
+import { eventKeepMaxDays } from '@shortlink/common/admin/audit-events.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 
 /** Options for the audit log. */

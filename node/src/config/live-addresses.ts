@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { checkedHostPort } from '@shortlink/common/host-port.ts';
-import type { HostPort } from '@shortlink/common/host-port.ts';
+import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
+import type { HostPort } from '@shortlink/common/config/host-port.ts';
 import type { Config } from './options.ts';
 
 interface LiveAddress {

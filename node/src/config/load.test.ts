@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { networkInterfaces } from 'node:os';
-import { formatHostPort, dualStackHost, loopbackAddress } from '@shortlink/common/host-port.ts';
-import { formatProblem } from '@shortlink/common/options.ts';
+import { formatHostPort, dualStackHost, loopbackAddress } from '@shortlink/common/config/host-port.ts';
+import { formatProblem } from '@shortlink/common/config/options.ts';
 import { describe, expect, test } from 'vitest';
 import { ownHostSet } from '../services/links/fields/allowed-urls.ts';
 import { loadConfig, variableOf } from './load.ts';

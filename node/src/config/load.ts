@@ -2,18 +2,18 @@
 // Loads a node's configuration from flags, environment variables, the configuration file and defaults.
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { parseFlags } from '@shortlink/common/flags.ts';
-import { sequenceItem } from '@shortlink/common/option-values.ts';
-import type { OptionSpec, StringSpec } from '@shortlink/common/option-values.ts';
+import { parseFlags } from '@shortlink/common/config/flags.ts';
+import { sequenceItem } from '@shortlink/common/config/option-values.ts';
+import type { OptionSpec, StringSpec } from '@shortlink/common/config/option-values.ts';
 import {
   environmentLayer,
   environmentName,
   environmentPrefix,
   nestValues,
   resolveOptions,
-} from '@shortlink/common/options.ts';
-import type { OptionLayer, OptionProblem } from '@shortlink/common/options.ts';
-import { parseBoundedYaml } from '@shortlink/common/yaml-bounds.ts';
+} from '@shortlink/common/config/options.ts';
+import type { OptionLayer, OptionProblem } from '@shortlink/common/config/options.ts';
+import { parseBoundedYaml } from '@shortlink/common/text/yaml-bounds.ts';
 import * as yaml from 'yaml';
 import type { ContainerMemory } from './container-memory.ts';
 import { normalize } from './normalize.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionSpec } from '@shortlink/common/option-values.ts';
+import type { OptionSpec } from '@shortlink/common/config/option-values.ts';
 
 /** Defines a node option. `make fix` generates the operator's tables from `since` and `field`. */
 export type NodeOptionSpec = OptionSpec & {

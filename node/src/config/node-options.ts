@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { isRegionName, regionNameRule } from '@shortlink/common/admin/region-name.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { isRegionName, regionNameRule } from '@shortlink/common/region-name.ts';
 import { checkNodeName } from './addresses.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 

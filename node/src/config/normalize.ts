@@ -2,6 +2,7 @@
 // Validates rules that involve several options, and computes derived defaults such as `*.advertise` and
 // `chunks.maxHotBytes`.
 import { networkInterfaces } from 'node:os';
+import { bucketServiceOf, bucketUrlForms, isSameObjectStore } from '@shortlink/common/admin/object-store-url.ts';
 import {
   formatHostPort,
   dualStackHost,
@@ -9,9 +10,8 @@ import {
   isWildcard,
   loopbackAddress,
   parseHostPort,
-} from '@shortlink/common/host-port.ts';
-import { bucketServiceOf, bucketUrlForms, isSameObjectStore } from '@shortlink/common/object-store-url.ts';
-import type { OptionProblem } from '@shortlink/common/options.ts';
+} from '@shortlink/common/config/host-port.ts';
+import type { OptionProblem } from '@shortlink/common/config/options.ts';
 import { parseNamedAddress } from './addresses.ts';
 import type { NamedAddress } from './addresses.ts';
 import type { ContainerMemory } from './container-memory.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { formatProblem } from '@shortlink/common/options.ts';
+import { formatProblem } from '@shortlink/common/config/options.ts';
 import { expect, test } from 'vitest';
 import { clusterWideOptions } from './cluster-wide-options.ts';
 import { loadConfig } from './load.ts';

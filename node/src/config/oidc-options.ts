@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { roles } from '@shortlink/common/roles.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 
 // The patterns are the same as in the CRD: a node must start with every value that Kubernetes accepts.

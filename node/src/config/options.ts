@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the options of a node, with their defaults, limits and descriptions.
-import type { Nested, RawValues, Values } from '@shortlink/common/options.ts';
+import type { Nested, RawValues, Values } from '@shortlink/common/config/options.ts';
 import { checkListenAddress, checkNamedAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
 import { apiOptions } from './api-options.ts';
 import { authOptions } from './auth-options.ts';

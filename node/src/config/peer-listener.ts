@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the peer port closed. API tokens do not protect it: without mutual TLS, any host that reaches it can join the cluster.
-import { formatHostPort, isLoopback, parseHostPort } from '@shortlink/common/host-port.ts';
-import { environmentName, environmentPrefix } from '@shortlink/common/options.ts';
+import { formatHostPort, isLoopback, parseHostPort } from '@shortlink/common/config/host-port.ts';
+import { environmentName, environmentPrefix } from '@shortlink/common/config/options.ts';
 import { parseNamedAddress } from './addresses.ts';
 import type { Config, RawConfig } from './options.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { brandChecks, siteLimits } from '@shortlink/common/domain-site.ts';
-import { domainLimits } from '@shortlink/common/domains.ts';
+import { brandChecks, siteLimits } from '@shortlink/common/links/domain-site.ts';
+import { domainLimits } from '@shortlink/common/links/domains.ts';
 import { checkAddressRange, checkListenAddress, checkReachableAddress } from './addresses.ts';
 import { describeShare } from './memory-shares.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';

@@ -12,10 +12,10 @@ import { linkRow, plausibleLinks } from '../core/chunk/testing/state-rows.ts';
 import { encodeChunkRecord } from '../core/lifecycle/records-codec.ts';
 import { namespaces, objectKey, shardStateKey } from '../core/statemachine/rows/keys.ts';
 import { encodeShardState, initialShardState } from '../core/statemachine/state/shard-state.ts';
-import { LocalChunkReader } from './client/link-cache/local-chunk-reader.ts';
 import { objectOf } from './cold/object-store/chunk-object.ts';
 import { ChunkLibrary } from './cold/read/chunk-library.ts';
 import { ColdService } from './cold/read/cold-service.ts';
+import { LocalChunkReader } from './links/cache/local-chunk-reader.ts';
 
 const scope = { shard: 1, slot: 1 };
 const links = plausibleLinks(520).map(linkRow);

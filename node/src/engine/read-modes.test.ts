@@ -3,13 +3,13 @@ import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
 import type { Command } from '../core/statemachine/commands/table.ts';
-import type { ReadOp, ReadResult } from '../core/statemachine/reads/reads.ts';
+import type { ReadOp, ReadResult } from '../core/statemachine/reads/base/reads.ts';
 import { noColdTier } from '../ports/cold-tier.ts';
 import type { KvReader } from '../ports/kv-engine.ts';
 import type { Consistency } from '../ports/shards.ts';
-import { LinkCache } from './client/link-cache/link-cache.ts';
 import { ShardsClient } from './client/shards-client.ts';
 import type { Engine } from './engine.ts';
+import { LinkCache } from './links/cache/link-cache.ts';
 import { create, engineAt, formedCluster, write } from './testing/engine-client.ts';
 import type { TestCluster } from './testing/test-cluster.ts';
 

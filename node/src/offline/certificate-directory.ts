@@ -4,9 +4,9 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
+import type { CertificateFacts, KeyedCertificate, Validity } from '@shortlink/common/admin/pki.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import type { CertificateFacts, KeyedCertificate, Validity } from '@shortlink/common/pki.ts';
 import { syncDirectory, writeFileAtomic } from '../adapters/system/atomic-file.ts';
 
 const hourMs = 3_600_000;

@@ -3,8 +3,8 @@
 import { confirmedLookup } from '../adapters/outbound/confirmed-lookup.ts';
 import { GuardedHttpSender } from '../adapters/outbound/guarded-http-sender.ts';
 import { systemTimers } from '../adapters/system/system-timers.ts';
-import { checkDestinations } from '../services/link-check/check-destinations.ts';
-import type { CheckSettings, Verdict } from '../services/link-check/check-destinations.ts';
+import { checkDestinations } from '../services/links/link-check/check-destinations.ts';
+import type { CheckSettings, Verdict } from '../services/links/link-check/check-destinations.ts';
 
 export async function checkFromHere(
   urls: ReadonlySet<string>,

@@ -7,11 +7,11 @@ import { ChunkCluster } from '../engine/cold/testing/chunk-cluster.ts';
 import { checkpointWith } from '../engine/recovery/backup/testing/checkpoints.ts';
 import { rebuildContext } from '../engine/recovery/restore/testing/rebuild-in-memory.ts';
 import { ObjectStoreError } from '../ports/object-store.ts';
-import { checkPages } from '../services/object-store-check/list-checks.ts';
+import { checkPages } from '../services/admin/object-store-check/list-checks.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 import { rebuildClusterAt } from './cluster-rebuild.ts';
 
-vi.mock('../services/object-store-check/list-checks.ts', { spy: true });
+vi.mock('../services/admin/object-store-check/list-checks.ts', { spy: true });
 vi.mock('../threads/shared/open-retrying-store.ts');
 vi.mock('../adapters/system/data-dir.ts', () => ({
   dataDirPaths: () => ({ chunks: 'unused' }),

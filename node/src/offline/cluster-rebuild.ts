@@ -21,7 +21,7 @@ import type { RestoreSummary } from '../engine/recovery/restore/restore-summary.
 import { readIdentity } from '../engine/storage/directory.ts';
 import type { KvEngine } from '../ports/kv-engine.ts';
 import { ObjectStoreError } from '../ports/object-store.ts';
-import { checkObjectStore, verdictLine } from '../services/object-store-check/check-object-store.ts';
+import { checkObjectStore, verdictLine } from '../services/admin/object-store-check/check-object-store.ts';
 import { engineConfig } from '../threads/engine/engine-settings.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 

@@ -4,12 +4,12 @@ import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { parseObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import { parseObjectStoreUrl } from '@shortlink/common/admin/object-store-url.ts';
 import { FileObjectStore } from '../adapters/object-store/file-store.ts';
 import type { ObjectStoreSettings } from '../adapters/object-store/open-object-store.ts';
 import { SystemRandom } from '../adapters/system/system-random.ts';
-import { checkObjectStore } from '../services/object-store-check/check-object-store.ts';
-import type { CheckOptions, StoreReport } from '../services/object-store-check/check-object-store.ts';
+import { checkObjectStore } from '../services/admin/object-store-check/check-object-store.ts';
+import type { CheckOptions, StoreReport } from '../services/admin/object-store-check/check-object-store.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 
 /**

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the admin requests that administrators and the operator send to a node, and their responses.
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import type { Obstacle } from '@shortlink/common/error-reasons.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import type { NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import type { HotKey } from '../core/balance/key-sample.ts';

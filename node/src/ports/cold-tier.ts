@@ -2,7 +2,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { TailData } from '../core/chunk/tail/chunk-tail.ts';
 import type { HeldObject } from '../core/lifecycle/plan-holdings.ts';
-import type { ColdFound, ColdNeed } from '../core/statemachine/reads/cold-overlay.ts';
+import type { ColdFound, ColdNeed } from '../core/statemachine/reads/base/cold-overlay.ts';
 
 /** A query for rows in one shard's chunks, at a specific version of its chunk set. */
 export interface ColdQuery {

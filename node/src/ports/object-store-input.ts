@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates object store arguments before a request is sent. Every ObjectStore uses these checks, so all
 // implementations reject the same input as `invalid`.
+import { checkNameStart, checkObjectName } from '@shortlink/common/admin/object-name.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { checkNameStart, checkObjectName } from '@shortlink/common/object-name.ts';
 import { ObjectStoreError } from './object-store.ts';
 import type { ByteRange, ListQuery, UploadOptions } from './object-store.ts';
 

@@ -98,7 +98,7 @@ export interface StaleUploads {
 }
 
 /**
- * Creates, reads, lists and deletes immutable objects. See common/src/object-name.ts for the naming rules.
+ * Creates, reads, lists and deletes immutable objects. See common/src/admin/object-name.ts for the naming rules.
  *
  * Creation is atomic and never overwrites an object: if several callers create the same name, only one succeeds. The
  * object is visible to every reader once that call returns. Do not use both `a` and `a/b` as names, because stores

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { LeaseMessage } from '../core/lease/lease-message.ts';
 import type { Message } from '../core/raft/model/types.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Declares the search index: a disposable, node-local view of all links that is derived from the shards.
 import type { ShardId } from '@shortlink/common/ids.ts';
-import type { LinkStatus } from '@shortlink/common/link-status.ts';
-import type { Link } from '../core/statemachine/rows/link.ts';
+import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
+import type { Link } from '../core/links/rows/link.ts';
 import type { UtmField } from './utm-values.ts';
 
 /** A link matches if it satisfies every field that is set. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../core/cluster/cluster-map.ts';
+import type { LinkResolution } from '../core/links/reads/resolution.ts';
 import type { Command } from '../core/statemachine/commands/table.ts';
-import type { Changes } from '../core/statemachine/reads/change-log.ts';
-import type { ReadOp, ReadResult } from '../core/statemachine/reads/reads.ts';
-import type { LinkResolution } from '../core/statemachine/reads/resolution.ts';
+import type { Changes } from '../core/statemachine/reads/base/change-log.ts';
+import type { ReadOp, ReadResult } from '../core/statemachine/reads/base/reads.ts';
 import type { CommandResult } from '../core/statemachine/results/command-result.ts';
 import type { AdminRequest, AdminResponse } from './admin.ts';
 

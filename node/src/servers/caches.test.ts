@@ -2,7 +2,7 @@
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { CacheAdminService, CacheService } from '@shortlink/proto/caches.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { describe, expect, it, onTestFinished } from 'vitest';

@@ -7,7 +7,7 @@ import { expect, test, vi } from 'vitest';
 import { applyMetaCommand } from '../core/cluster/apply-meta.ts';
 import { decodeMap, encodeJson } from '../core/cluster/map-codec.ts';
 import { formed, mapOf } from '../core/cluster/testing/maps.ts';
-import { clickRowKey } from '../core/statemachine/rows/click-records.ts';
+import { clickRowKey } from '../core/links/clicks/rows/click-records.ts';
 import { listRecords } from '../services/records/records.ts';
 import { requestDedup } from '../services/shared/idempotency-keys.ts';
 import { linkSeries } from '../services/shared/link-series.ts';

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { systemTimers } from '../adapters/system/system-timers.ts';
 import { runCli } from '../cli/testing/fake-io.ts';
 import type { RingNode, RingReport } from '../ports/ring-report.ts';
-import { CacheService } from '../services/caches/caches.ts';
+import { CacheService } from '../services/data/caches/caches.ts';
 import { fakeDependencies, FakeShards } from '../services/testing/fake-shards.ts';
 import { adminToken, servicesOver, startApi } from './testing/api-fixture.ts';
 

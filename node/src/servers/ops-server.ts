@@ -2,8 +2,8 @@
 // Serves /startupz, /livez, /readyz, /domainz and /metrics on `ops.address`, and decides when a node counts as ready.
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { uncached } from '@shortlink/common/cache-control.ts';
-import type { HostPort } from '@shortlink/common/host-port.ts';
+import type { HostPort } from '@shortlink/common/config/host-port.ts';
+import { uncached } from '@shortlink/common/links/cache-control.ts';
 import type { OnDropped } from '../telemetry/overload-metrics.ts';
 import { endResponse } from './shared/end-response.ts';
 import { boundAddress, listen } from './shared/listen.ts';

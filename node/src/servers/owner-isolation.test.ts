@@ -4,7 +4,7 @@
 // the marked values of another owner. Bob knows that owner's ID, some codes, a tag and the cursors of their lists.
 import type { Operation } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
-import { teamHeader } from '@shortlink/common/team-names.ts';
+import { teamHeader } from '@shortlink/common/people/team-names.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { EventReader } from './live/testing/event-reader.ts';
 import { startLive } from './live/testing/live-fixture.ts';

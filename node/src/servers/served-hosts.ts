@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { hostsOf } from '@shortlink/common/domains.ts';
+import { hostsOf } from '@shortlink/common/links/domains.ts';
 import type { Domain } from '../core/cluster/cluster-map.ts';
 import { normalizeHost } from '../services/links/fields/link-codes.ts';
 

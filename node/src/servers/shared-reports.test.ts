@@ -2,9 +2,9 @@
 // @module-tag integration
 import { sharedReportOperations } from '@shortlink/api/resources/shared-reports.ts';
 import type { Api } from '@shortlink/client';
-import type { Role } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { readsPerMinute, reportsPerSubjectMax } from '../services/shared-reports/shared-reports.ts';
+import { readsPerMinute, reportsPerSubjectMax } from '../services/analytics/shared-reports/shared-reports.ts';
 import { newAuthenticator } from './auth/authenticator.ts';
 import { adminToken, startApi } from './testing/api-fixture.ts';
 import type { ApiFixture, ApiResponse, RequestOptions } from './testing/api-fixture.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { severities } from '@shortlink/common/health-states.ts';
-import type { MetricTable } from '@shortlink/common/metric-table.ts';
+import { severities } from '@shortlink/common/admin/health-states.ts';
+import type { MetricTable } from '@shortlink/common/admin/metric-table.ts';
 
 export const healthMetrics = {
   shortlink_node_health_problem: {

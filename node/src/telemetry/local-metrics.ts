@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { labelCombinations } from '@shortlink/common/metric-table.ts';
-import type { MetricDefinition } from '@shortlink/common/metric-table.ts';
+import { labelCombinations } from '@shortlink/common/admin/metric-table.ts';
+import type { MetricDefinition } from '@shortlink/common/admin/metric-table.ts';
 import { nodeMetrics } from './metrics.ts';
 import type { NodeMetrics } from './metrics.ts';
 import type { LabelArguments, MetricsSink } from './sink.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { MetricDefinition } from '@shortlink/common/metric-table.ts';
+import type { MetricDefinition } from '@shortlink/common/admin/metric-table.ts';
 import { expect, test } from 'vitest';
 import { LocalMetrics } from './local-metrics.ts';
 import { MetricsHub } from './metrics-hub.ts';

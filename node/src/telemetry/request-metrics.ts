@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { MetricTable } from '@shortlink/common/metric-table.ts';
+import type { MetricTable } from '@shortlink/common/admin/metric-table.ts';
 import { counts, secondsCoarse, secondsFine } from './buckets.ts';
 
 /** Metrics for client requests: redirects and the APIs. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { MetricTable } from '@shortlink/common/metric-table.ts';
+import type { MetricTable } from '@shortlink/common/admin/metric-table.ts';
 
 /** Metrics for the ring and failure detection. */
 export const ringMetrics = {

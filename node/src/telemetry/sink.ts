@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the interface through which code records metrics.
-import type { LabelsOf, MetricName } from '@shortlink/common/metric-table.ts';
+import type { LabelsOf, MetricName } from '@shortlink/common/admin/metric-table.ts';
 import type { NodeMetrics } from './metrics.ts';
 
 export type CounterName = MetricName<NodeMetrics, 'counter'>;

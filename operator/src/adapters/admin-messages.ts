@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts the nodes' gRPC responses into the operator's report types.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
-import { knownProblem } from '@shortlink/common/health-states.ts';
-import { reshardingEventKinds } from '@shortlink/common/shard-listing.ts';
-import type { ShardListing } from '@shortlink/common/shard-listing.ts';
+import { knownProblem } from '@shortlink/common/admin/health-states.ts';
+import { reshardingEventKinds } from '@shortlink/common/admin/shard-listing.ts';
+import type { ShardListing } from '@shortlink/common/admin/shard-listing.ts';
 import type {
   ClusterMap,
   GetStatusResponse,

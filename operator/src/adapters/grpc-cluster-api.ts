@@ -2,11 +2,11 @@
 import { create } from '@bufbuild/protobuf';
 import { Client, Metadata, status } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServiceError } from '@grpc/grpc-js';
+import { operatorHeader } from '@shortlink/common/admin/managed-resources.ts';
+import type { ShardListing } from '@shortlink/common/admin/shard-listing.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import type { KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
-import { operatorHeader } from '@shortlink/common/managed.ts';
 import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
-import type { ShardListing } from '@shortlink/common/shard-listing.ts';
 import {
   AdminService,
   CancelRemoveNodeRequestSchema,

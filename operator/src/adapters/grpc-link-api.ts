@@ -4,7 +4,7 @@ import { timestampFromMs, timestampMs } from '@bufbuild/protobuf/wkt';
 import { Metadata } from '@grpc/grpc-js';
 import { defined } from '@shortlink/common/assert.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
-import { isEmptyValue, optionAttributes } from '@shortlink/common/link-attributes.ts';
+import { isEmptyValue, optionAttributes } from '@shortlink/common/links/link-attributes.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
 import {
   CreateLinkRequestSchema,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { labelCombinations } from '@shortlink/common/metric-table.ts';
-import type { LabelsOf, MetricDefinition, MetricName, MetricTable } from '@shortlink/common/metric-table.ts';
+import { labelCombinations } from '@shortlink/common/admin/metric-table.ts';
+import type { LabelsOf, MetricDefinition, MetricName, MetricTable } from '@shortlink/common/admin/metric-table.ts';
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from 'prom-client';
 import type { CounterConfiguration } from 'prom-client';
 import type { MetricsSink } from '../ports/metrics.ts';

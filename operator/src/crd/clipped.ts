@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { shorten } from '@shortlink/common/shorten.ts';
+import { shorten } from '@shortlink/common/text/truncate.ts';
 import { fieldSchema } from './defaults.ts';
 import { isFields } from './schema.ts';
 import type { Schema } from './schema.ts';

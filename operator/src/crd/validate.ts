@@ -2,7 +2,7 @@
 // Validates a ShortLinkCluster offline against the structural schema of its CRD. It walks the value and the schema
 // together, checks types, bounds, patterns, list uniqueness and unknown fields, and reports each problem with its field
 // path.
-import { nearest } from '@shortlink/common/options.ts';
+import { nearest } from '@shortlink/common/config/options.ts';
 import { fieldSchema } from './defaults.ts';
 import { isFields } from './schema.ts';
 import type { Fields, Schema } from './schema.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the Secrets for a cluster's CA and node certificate, and the Certificate object for cert-manager.
-import type { KeyedCertificate } from '@shortlink/common/pki.ts';
+import type { KeyedCertificate } from '@shortlink/common/admin/pki.ts';
 import type { TlsSpec } from '../crd/shortlink-cluster.gen.ts';
 import type { KubeObject, OwnerReference } from '../ports/kube-api.ts';
 import type { ClusterInput, Fields } from './cluster-input.ts';

@@ -2,7 +2,7 @@
 // The labels and annotations that users declare for generated objects. Server-side apply cannot remove them from pods,
 // claims and Secrets, because these get them from a template or a create request. Each object therefore records its
 // declaration in an annotation, from which a later patch learns which keys to remove.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import type { MetadataPatch } from '../ports/kube-api.ts';
 import type { ClusterInput, Metadata } from './cluster-input.ts';
 import { isFields } from './merge.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes the nodes' options and the number of initial nodes.
-import { bucketServiceOf } from '@shortlink/common/object-store-url.ts';
-import { formatList } from '@shortlink/common/option-values.ts';
-import { environmentName, environmentPrefix } from '@shortlink/common/options.ts';
+import { bucketServiceOf } from '@shortlink/common/admin/object-store-url.ts';
+import { formatList } from '@shortlink/common/config/option-values.ts';
+import { environmentName, environmentPrefix } from '@shortlink/common/config/options.ts';
 import type { ClusterInput, Facts, OptionValue, PodInput } from './cluster-input.ts';
 import { fileOptions } from './file-options.ts';
 import { podHost, podName, ports } from './names.ts';

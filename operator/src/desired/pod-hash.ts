@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Determines whether a spec change requires replacing pods, by hashing the inputs of the pod template.
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import { formerDefaults } from '../crd/node-option-values.ts';
 import type { PodInput } from './cluster-input.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { environmentName, environmentPrefix } from '@shortlink/common/options.ts';
+import { environmentName, environmentPrefix } from '@shortlink/common/config/options.ts';
 import { portOptions, containerPorts } from './api-tls.ts';
 import type { ClusterInput, Facts, Fields, PodInput } from './cluster-input.ts';
 import { withDefaultRequests } from './container-resources.ts';

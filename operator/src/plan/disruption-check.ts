@@ -4,8 +4,8 @@
 // `stopProblem` decides whether the pod's node can stop. The operator also makes only one change at a time, so it first
 // waits until the other pods are ready and no membership change or election is in progress. Each function returns what
 // the operator is waiting for, worded to follow "Waiting for".
-import { shardName } from '@shortlink/common/shard-name.ts';
-import { disconnectedPairs, stopProblem } from '@shortlink/common/stop-check.ts';
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
+import { disconnectedPairs, stopProblem } from '@shortlink/common/admin/stop-check.ts';
 import { podName } from '../desired/names.ts';
 import type { Intent } from './intent.ts';
 import type { Members } from './nodes-of-pods.ts';

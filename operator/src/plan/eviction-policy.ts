@@ -5,7 +5,7 @@
 // A budget cannot choose which pod is evicted, so the operator closes it unless every node passes the stop check. It does
 // so as soon as a voter stops, so the budget is already closed when that pod becomes ready again. Unlike the operator's
 // own restarts, evictions do not wait for every pod, because a pod that stays down would then block all drains.
-import { stopProblem } from '@shortlink/common/stop-check.ts';
+import { stopProblem } from '@shortlink/common/admin/stop-check.ts';
 import type { EvictionPolicy } from '../desired/cluster-input.ts';
 import { podName } from '../desired/names.ts';
 import { isDispensable, isDown } from './disruption-check.ts';

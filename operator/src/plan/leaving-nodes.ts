@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks whether nodes can leave the cluster, for a scale-down or `spec.drainedNodes`, and drains them.
-import { counted } from '@shortlink/common/plural.ts';
-import { shardName } from '@shortlink/common/shard-name.ts';
-import { sizeText } from '@shortlink/common/size-text.ts';
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
+import { sizeText } from '@shortlink/common/text/size-text.ts';
 import { disruptionProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { claimOf, isSuperseded, ordinalOf } from './nodes-of-pods.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { nodesBelow, releaseFor } from '@shortlink/common/levels.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import type { LevelReport } from '../ports/cluster-api.ts';
 import type { Intent } from './intent.ts';
 import type { ClusterState, Observed } from './observed.ts';

@@ -2,7 +2,7 @@
 // The observed state of a cluster, which is the planner's input. It is plain data, so that plans can be printed, tested
 // and reproduced.
 
-import type { ClusterProblem } from '@shortlink/common/health-states.ts';
+import type { ClusterProblem } from '@shortlink/common/admin/health-states.ts';
 import type { CacheDefinition, JoinProblem, LevelReport, RegionPolicy } from '../ports/cluster-api.ts';
 
 /** Identifies one version of an object, so that a delete cannot affect a newer object with the same name. */

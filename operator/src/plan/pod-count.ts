@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { podName } from '../desired/names.ts';
 import { certificatesProblem } from './certificate-renewal.ts';
 import { unreadyPod } from './disruption-check.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies `spec.regions` in the first region, and `spec.region.leave` in the others.
-import { counted } from '@shortlink/common/plural.ts';
-import { shardName } from '@shortlink/common/shard-name.ts';
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import type { Intent } from './intent.ts';
 import { handoverOf } from './leaving-nodes.ts';
 import type { Observed, RegionsState } from './observed.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { shardName } from '@shortlink/common/shard-name.ts';
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
 import { planMutualTrust } from './certificate-renewal.ts';
 import { isDispensable, isDown, readinessOf, restartProblem } from './disruption-check.ts';
 import type { Intent } from './intent.ts';

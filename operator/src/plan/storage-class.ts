@@ -3,9 +3,9 @@
 //
 // If the other nodes can take over a node's data, the node is drained, and `planRemovedNodes` then gives its pod an
 // empty volume. Otherwise the volume is replaced like a lost one, and the new node copies the other replicas.
-import type { HealthReason } from '@shortlink/common/health-states.ts';
-import { counted } from '@shortlink/common/plural.ts';
-import { shardName } from '@shortlink/common/shard-name.ts';
+import type { HealthReason } from '@shortlink/common/admin/health-states.ts';
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { disruptionProblem, unreadyPod } from './disruption-check.ts';
 import type { Intent } from './intent.ts';
 import { drainWhenSafe, leaveRejection } from './leaving-nodes.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { SiteField } from '@shortlink/common/domain-site.ts';
-import type { ClusterProblem } from '@shortlink/common/health-states.ts';
-import type { ShardListing, SplitRequest } from '@shortlink/common/shard-listing.ts';
+import type { ClusterProblem } from '@shortlink/common/admin/health-states.ts';
+import type { ShardListing, SplitRequest } from '@shortlink/common/admin/shard-listing.ts';
+import type { SiteField } from '@shortlink/common/links/domain-site.ts';
 import type { BackupJob, BackupJobKind, BackupReport } from './recovery-api.ts';
 
 /** One node's report about itself and the cluster. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ErrorKind } from '@shortlink/common/errors.ts';
-import type { RedirectRule } from '@shortlink/common/redirect-rules.ts';
+import type { RedirectRule } from '@shortlink/common/links/redirect-rules.ts';
 
 /** The fields of a link that a ShortLink resource manages. An empty value means that the field is not set. */
 export interface LinkFields {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { LabelsOf, MetricName, MetricTable } from '@shortlink/common/metric-table.ts';
+import type { LabelsOf, MetricName, MetricTable } from '@shortlink/common/admin/metric-table.ts';
 
 /** Records the counters, gauges and histograms of one metric table. Its methods never throw or block. */
 export interface MetricsSink<T extends MetricTable> {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Pki } from '@shortlink/common/admin/pki.ts';
 import type { Clock } from '@shortlink/common/clock.ts';
-import type { Pki } from '@shortlink/common/pki.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import { clipped } from '../crd/clipped.ts';
 import { storedCluster } from '../crd/read-cluster.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records the input of the last pod template that was rolled out completely. The status holds it, because the
 // StatefulSet is recreated when the storage changes, and write access to a ConfigMap must not allow creating pods.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import { replicasOf } from '../crd/replicas.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { ClusterInput, Facts, TemplateInput } from '../desired/cluster-input.ts';

@@ -2,8 +2,8 @@
 import { flagVariables, withAliases } from '@shortlink/common/cli/command.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import type { Program } from '@shortlink/common/cli/program-description.ts';
-import { environmentName, environmentPrefix } from '@shortlink/common/options.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
+import { environmentName, environmentPrefix } from '@shortlink/common/config/options.ts';
+import type { OptionTable } from '@shortlink/common/config/options.ts';
 import { entry, listOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 import { optionEntry } from '../option-entry.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { MetricDefinition, MetricTable } from '@shortlink/common/metric-table.ts';
+import type { MetricDefinition, MetricTable } from '@shortlink/common/admin/metric-table.ts';
 import { entry, listOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { OptionTable } from '@shortlink/common/config/options.ts';
 import { listOf } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 import { optionEntry } from '../option-entry.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { describeDefault, describeLimits } from '@shortlink/common/option-values.ts';
-import type { OptionSpec } from '@shortlink/common/option-values.ts';
+import { describeDefault, describeLimits } from '@shortlink/common/config/option-values.ts';
+import type { OptionSpec } from '@shortlink/common/config/option-values.ts';
 import { code, table } from './markdown.ts';
 
 /** Renders options as a table. `variableOf` returns the environment variable of an option. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { roles } from '@shortlink/common/roles.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
 import type { runCli } from '../../../../node/src/cli/testing/fake-io.ts';
 import type { IdentityProvider } from './identity-provider.ts';
 

@@ -10,13 +10,13 @@ import { DomainTable } from '../../../../node/src/servers/redirect/domain-table.
 import { RedirectServer } from '../../../../node/src/servers/redirect/redirect-server.ts';
 import { ServedHosts } from '../../../../node/src/servers/served-hosts.ts';
 import { servicesOver, testKeys } from '../../../../node/src/servers/testing/api-fixture.ts';
-import type { DomainService } from '../../../../node/src/services/domains/domains.ts';
-import { recordPublicHost, takeDroppedHost } from '../../../../node/src/services/domains/public-url.ts';
+import { VisitorClassifier } from '../../../../node/src/services/analytics/visitors/visitors.ts';
+import type { DomainService } from '../../../../node/src/services/links/domains/domains.ts';
+import { recordPublicHost, takeDroppedHost } from '../../../../node/src/services/links/domains/public-url.ts';
 import { LinkGate } from '../../../../node/src/services/links/visit/link-gate.ts';
 import { newRedirectService } from '../../../../node/src/services/links/visit/redirect.ts';
 import { currentMap } from '../../../../node/src/services/shared/find-shard.ts';
 import { FakeShards, fakeDependencies } from '../../../../node/src/services/testing/fake-shards.ts';
-import { VisitorClassifier } from '../../../../node/src/services/visitors/visitors.ts';
 import { noMetrics } from '../../../../node/src/telemetry/sink.ts';
 import { linkPolicy } from '../../../../node/src/threads/gateway/link-policy.ts';
 import { singleSignOnOf } from '../../../../node/src/threads/gateway/single-sign-on.ts';

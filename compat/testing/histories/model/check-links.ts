@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Visits every short URL that was ever shown, and checks the guarantee about printed links.
 import type { Api } from '@shortlink/client';
-import { liveStatuses } from '@shortlink/common/link-status.ts';
+import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import { root } from '../connection.ts';
 import { foreignLink } from './check-access.ts';
 import { domainOf, hostsOf, identityOf, pathOf } from './links.ts';

@@ -2,7 +2,7 @@
 // Remembers every link, and every short URL that the product has shown for it. Each destination has a query parameter
 // that identifies its link, and edits keep that parameter, so a redirect reveals whose destination it is.
 import type { Api } from '@shortlink/client';
-import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
+import { defaultDomain, joinCode, splitCode } from '@shortlink/common/links/domains.ts';
 import type { Entry, Human } from './people.ts';
 
 export const aliasPrefix = 'alias-of:';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps that change domains and their hosts. Few hosts are used, so that they collide often.
 import type { Api } from '@shortlink/client';
-import { defaultDomain } from '@shortlink/common/domains.ts';
-import { liveStatuses } from '@shortlink/common/link-status.ts';
+import { defaultDomain } from '@shortlink/common/links/domains.ts';
+import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import { domainOf, hostsOf } from '../model/links.ts';
 import type { Step, Steps, Turn } from '../turn.ts';
 import { ownerNames } from './names.ts';

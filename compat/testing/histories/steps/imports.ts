@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@shortlink/common/assert.ts';
-import { joinCode } from '@shortlink/common/domains.ts';
+import { joinCode } from '@shortlink/common/links/domains.ts';
 import { cellsOf } from '@shortlink/importer/formats/csv.ts';
 import { print } from '../model/check-links.ts';
 import { tag } from '../model/links.ts';

@@ -3,7 +3,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Api } from '@shortlink/client';
-import { joinCode } from '@shortlink/common/domains.ts';
+import { joinCode } from '@shortlink/common/links/domains.ts';
 import { checkPermission } from '../model/check-links.ts';
 import { aliasPrefix, domainOf, pathOf, tag } from '../model/links.ts';
 import type { Link } from '../model/links.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
-import type { KeyedCertificate } from '@shortlink/common/pki.ts';
+import type { KeyedCertificate } from '@shortlink/common/admin/pki.ts';
 import { expect } from 'vitest';
 import { secretText } from '../../../../operator/src/reconcile/certificates/secret-states.ts';
 import { createLink, follow, visitWithRetry } from '../../../harness/links-api.ts';

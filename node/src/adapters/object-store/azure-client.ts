@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Configures the Azure SDK's client for one container: endpoint, credentials and retries.
 import { AnonymousCredential, ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
-import { secretNames } from '@shortlink/common/object-store-url.ts';
+import { secretNames } from '@shortlink/common/admin/object-store-url.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { BucketSettings } from './bucket-calls.ts';
 import { parseAzureSecret } from './cloud-secrets.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies timeouts and a concurrency limit to the calls to a storage service, converts their errors, and maps object
 // names to keys under the prefix in `objectStore.url`.
+import { checkObjectName } from '@shortlink/common/admin/object-name.ts';
 import { InvariantError } from '@shortlink/common/assert.ts';
-import { checkObjectName } from '@shortlink/common/object-name.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import { Slots } from '../system/slots.ts';
 import { systemTimers } from '../system/system-timers.ts';

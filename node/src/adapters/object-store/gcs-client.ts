@@ -3,7 +3,7 @@
 // methods are not used, because they cannot be aborted at a deadline.
 import { Storage } from '@google-cloud/storage';
 import type { GaxiosOptions, GaxiosResponse } from '@google-cloud/storage';
-import { secretNames } from '@shortlink/common/object-store-url.ts';
+import { secretNames } from '@shortlink/common/admin/object-store-url.ts';
 import { JWT } from 'google-auth-library';
 import type { BucketSettings } from './bucket-calls.ts';
 import { parseGoogleKey } from './cloud-secrets.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens a directory or a bucket, depending on `objectStore.url` and the other `objectStore.*` options.
-import { parseObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
+import { parseObjectStoreUrl } from '@shortlink/common/admin/object-store-url.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import { FileObjectStore } from './file-store.ts';

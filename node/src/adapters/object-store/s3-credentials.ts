@@ -2,7 +2,7 @@
 // Reads the S3 credentials in `objectStore.credentialsFile`, and reloads them when they change.
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import { readTogether, versionOf } from '../system/file-snapshot.ts';
 

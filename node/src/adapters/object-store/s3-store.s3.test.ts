@@ -6,7 +6,7 @@ import type { S3Server } from '../../../../e2e/harness/s3-server.ts';
 import type { S3ServerKind } from '../../../../tools/ci/s3-servers.ts';
 import { runCli } from '../../cli/testing/fake-io.ts';
 import { describeObjectStoreContract } from '../../ports/testing/object-store-contract.ts';
-import type { StoreReport } from '../../services/object-store-check/check-object-store.ts';
+import type { StoreReport } from '../../services/admin/object-store-check/check-object-store.ts';
 import type { S3Settings } from './s3-client.ts';
 import { S3ObjectStore } from './s3-store.ts';
 import { pagePolicy } from './testing/page-policy.ts';

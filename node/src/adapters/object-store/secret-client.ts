@@ -2,7 +2,7 @@
 // Finds the secret for Google Cloud Storage or Azure Blob Storage, and replaces the SDK's client when it changes.
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import { readTogether, versionOf } from '../system/file-snapshot.ts';
 

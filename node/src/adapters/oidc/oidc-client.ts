@@ -3,7 +3,7 @@
 // cached, so an outage affects only new sign-ins. ID tokens come directly from the token endpoint, so TLS authenticates
 // them in place of their signature (OpenID Connect Core 1.0, section 3.1.3.7).
 import { defined } from '@shortlink/common/assert.ts';
-import { bareIssuer, googleIssuer } from '@shortlink/common/user-ids.ts';
+import { bareIssuer, googleIssuer } from '@shortlink/common/people/user-ids.ts';
 import * as openid from 'openid-client';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { IdentityProvider, SignInSecrets, VerifiedIdentity } from '../../ports/identity-provider.ts';

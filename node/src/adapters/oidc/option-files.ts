@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the files that the `oidc.*` options name. They are read at each use, so they can be replaced without a restart.
 import { readFile } from 'node:fs/promises';
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 
 /** Returns the text of the file, or undefined if the option is not set. @throws SignInError */

@@ -7,9 +7,9 @@
 import { create } from '@bufbuild/protobuf';
 import { Server, status } from '@grpc/grpc-js';
 import type { sendUnaryData, ServerUnaryCall, ServerDuplexStream, ServerReadableStream } from '@grpc/grpc-js';
-import { BytePacer } from '@shortlink/common/byte-pacer.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { BytePacer } from '@shortlink/common/throttling/byte-pacer.ts';
 import { observeConnectionErrors } from '@shortlink/proto/connection-errors.ts';
 import type { OnConnectionError } from '@shortlink/proto/connection-errors.ts';
 import { serviceDefinition } from '@shortlink/proto/grpc-service.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes and decodes node heartbeats, which report chunks, free disk space, problems and the feature level.
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
+import { knownProblem } from '@shortlink/common/admin/health-states.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
-import { knownProblem } from '@shortlink/common/health-states.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { shorten } from '@shortlink/common/shorten.ts';
+import { shorten } from '@shortlink/common/text/truncate.ts';
 import type { NodeHeartbeat, Shortage } from '../../ports/peers.ts';
 import { WireError } from './wire-reader.ts';
 import type { WireReader } from './wire-reader.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the columns of the search index's rows.
 import type { SQLOutputValue } from 'node:sqlite';
-import { importedClicks } from '@shortlink/common/link-origin.ts';
+import { importedClicks } from '@shortlink/common/links/link-origin.ts';
 import type { IndexedLink, ShardProgress } from '../../ports/search-index.ts';
 import { sequenceBits } from './schema.ts';
 

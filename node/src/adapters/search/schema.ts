@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the SQLite schema of the search index.
-import { linkStatuses, liveStatuses } from '@shortlink/common/link-status.ts';
-import type { LinkStatus } from '@shortlink/common/link-status.ts';
+import { linkStatuses, liveStatuses } from '@shortlink/common/links/link-status.ts';
+import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 
 /** Increase this when the schema or terms.ts changes. Existing indexes are then rebuilt. */
 export const schemaVersion = 10;

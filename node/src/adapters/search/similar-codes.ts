@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the codes that a misprint may stand for. The sorted codes are walked like a trie, so only spellings with which
 // some code begins are tried, and the cost hardly depends on the number of links.
-import { joinCode, splitCode } from '@shortlink/common/domains.ts';
+import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
 
 /** Returns the first code at or after `from`. */
 type Seek = (from: string) => string | undefined;

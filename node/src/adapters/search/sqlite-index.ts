@@ -3,9 +3,9 @@
 import { DatabaseSync } from 'node:sqlite';
 import type { StatementSync } from 'node:sqlite';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { importedClicks } from '@shortlink/common/link-origin.ts';
-import { isLive } from '@shortlink/common/link-status.ts';
-import type { LinkStatus } from '@shortlink/common/link-status.ts';
+import { importedClicks } from '@shortlink/common/links/link-origin.ts';
+import { isLive } from '@shortlink/common/links/link-status.ts';
+import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import type {
   CodeRange,
   CreatorCount,

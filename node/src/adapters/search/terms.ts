@@ -3,9 +3,9 @@
 // as query syntax.
 import { hash } from 'node:crypto';
 import { domainToUnicode } from 'node:url';
-import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
-import { publicAttributeNames } from '@shortlink/common/link-attributes.ts';
-import { clickedUrlsOf, destinationsOf } from '@shortlink/common/link-destinations.ts';
+import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import { publicAttributeNames } from '@shortlink/common/links/link-attributes.ts';
+import { clickedUrlsOf, destinationsOf } from '@shortlink/common/links/link-destinations.ts';
 import type { IndexedLink, LinkFilter, SummaryFilter } from '../../ports/search-index.ts';
 import { utmFields, utmOf, utmPhrases } from '../../ports/utm-values.ts';
 

@@ -2,10 +2,10 @@
 // Implements `shortlink key set`, `get`, `delete` and `scan` with `--cache`.
 import { create } from '@bufbuild/protobuf';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { CacheService } from '@shortlink/proto/caches.ts';
 import type { Entry } from '@shortlink/proto/caches.ts';
 import { bytesJson, bytesText } from '../output/bytes-text.ts';

@@ -4,7 +4,7 @@ import type { OwnerKind } from '@shortlink/client/owners.ts';
 import { OwnerResolver } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { parseOwner } from '@shortlink/common/owner-names.ts';
+import { parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { printWarnings } from '../output/print-warnings.ts';
 import { clientOf } from './api-client.ts';
 import type { Api } from './api-client.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the flags `--api`, `--grpc`, `--token` and `--timeout`.
-import { parseAckLevel } from '@shortlink/common/ack-level.ts';
-import type { AckLevel } from '@shortlink/common/ack-level.ts';
-import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
+import type { OptionTable, RawValues } from '@shortlink/common/config/options.ts';
+import { parseAckLevel } from '@shortlink/common/data/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/data/ack-level.ts';
 import { checkReachableAddress } from '../../config/addresses.ts';
 import { outputFlags } from '../output/print-result.ts';
 import type { Api } from './api-client.ts';

@@ -4,8 +4,8 @@ import { findPeople, OwnerResolver } from '@shortlink/client/owners.ts';
 import type { FoundPerson } from '@shortlink/client/owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { isPersonName, parseOwner } from '@shortlink/common/owner-names.ts';
-import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { isPersonName, parseOwner } from '@shortlink/common/people/owner-names.ts';
+import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { printWarnings } from '../output/print-warnings.ts';
 import { isForbidden } from './api-client.ts';
 

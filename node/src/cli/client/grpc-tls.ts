@@ -4,8 +4,8 @@ import * as files from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { SecureContext } from 'node:tls';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { decodeText } from '@shortlink/common/decode-text.ts';
-import { readSmallFile } from '@shortlink/common/read-small-file.ts';
+import { readSmallFile } from '@shortlink/common/config/read-small-file.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { tlsFileFlags, tlsFlagOf } from './client-flags.ts';
 import type { GrpcTlsFlags } from './client-flags.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Words the importer's remedies as flags.
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import type { Answer, Change, Setting, Wording } from '@shortlink/importer/model/messages.ts';
 import type { ImportError, ReadOptions } from '@shortlink/importer/model/source.ts';
 

@@ -4,7 +4,7 @@ import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import type { ImportOwners } from '@shortlink/importer/import-owners.ts';
 import { describe } from '@shortlink/importer/model/messages.ts';
 import { ImportError } from '@shortlink/importer/model/source.ts';

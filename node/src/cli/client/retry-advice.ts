@@ -3,7 +3,7 @@
 // that makes a retry safe.
 import { randomUUID } from 'node:crypto';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 
 /**
  * Extends the error of a failed write with the flags needed to retry it safely, unless the write was definitely

@@ -9,10 +9,10 @@ import type { SavedFlags } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { isRecord } from '@shortlink/common/cli/json.ts';
-import { decodeText } from '@shortlink/common/decode-text.ts';
-import { resolveOptions } from '@shortlink/common/options.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
-import { readSmallFile } from '@shortlink/common/read-small-file.ts';
+import { resolveOptions } from '@shortlink/common/config/options.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
+import { readSmallFile } from '@shortlink/common/config/read-small-file.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { clientFlags, grpcFlags } from './client-flags.ts';
 
 export const loginFlags = { api: { ...clientFlags.api, default: [] }, token: clientFlags.token, ...grpcFlags } as const;

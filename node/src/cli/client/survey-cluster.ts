@@ -2,9 +2,9 @@
 // Collects the input of the stop check. Only a node itself knows its connections and the progress of its replicas, so every
 // node is queried.
 import type { Node } from '@shortlink/client/api.gen.ts';
+import { replicaLag } from '@shortlink/common/admin/stop-check.ts';
+import type { CheckedCluster, CheckedNode } from '@shortlink/common/admin/stop-check.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { replicaLag } from '@shortlink/common/stop-check.ts';
-import type { CheckedCluster, CheckedNode } from '@shortlink/common/stop-check.ts';
 import { clientOf } from './api-client.ts';
 import type { Api } from './api-client.ts';
 import { endpointOf, readCluster } from './read-cluster.ts';

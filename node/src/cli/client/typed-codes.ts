@@ -4,7 +4,7 @@ import type { DomainList } from '@shortlink/client/api.gen.ts';
 import { hostNameOf } from '@shortlink/client/codes.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { codeOfShortUrl, hasHttpScheme } from '@shortlink/common/short-urls.ts';
+import { codeOfShortUrl, hasHttpScheme } from '@shortlink/common/links/short-urls.ts';
 import { clientOf } from './api-client.ts';
 import type { Api } from './api-client.ts';
 

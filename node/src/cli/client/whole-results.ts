@@ -2,9 +2,9 @@
 // A command that reads the search index succeeds only if its result is whole. While the index is being built or is
 // behind, a request is repeated until the timeout.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { caveatTexts } from '@shortlink/common/analytics/click-caveats.ts';
+import type { Caveat } from '@shortlink/common/analytics/click-caveats.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { caveatTexts } from '@shortlink/common/click-caveats.ts';
-import type { Caveat } from '@shortlink/common/click-caveats.ts';
 
 /** The fields in which a response says that it lacks something. */
 export interface Completeness {

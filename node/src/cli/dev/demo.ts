@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import type { Config } from '../../config/options.ts';
 import { clientOf } from '../client/api-client.ts';

@@ -2,11 +2,11 @@
 // Assigns ports and generates the configuration for the nodes of `shortlink dev`.
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { formatHostPort, isWildcard, parseHostPort } from '@shortlink/common/host-port.ts';
-import { parseOption } from '@shortlink/common/option-values.ts';
-import type { OptionSpec, OptionValue } from '@shortlink/common/option-values.ts';
-import { nestValues } from '@shortlink/common/options.ts';
-import type { OptionProblem } from '@shortlink/common/options.ts';
+import { formatHostPort, isWildcard, parseHostPort } from '@shortlink/common/config/host-port.ts';
+import { parseOption } from '@shortlink/common/config/option-values.ts';
+import type { OptionSpec, OptionValue } from '@shortlink/common/config/option-values.ts';
+import { nestValues } from '@shortlink/common/config/options.ts';
+import type { OptionProblem } from '@shortlink/common/config/options.ts';
 import { stringify } from 'yaml';
 import { options } from '../../config/options.ts';
 

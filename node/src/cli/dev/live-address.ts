@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Enables the live port on `shortlink dev` nodes.
 import { basename, dirname, resolve } from 'node:path';
-import { formatHostPort, parseHostPort } from '@shortlink/common/host-port.ts';
+import { formatHostPort, parseHostPort } from '@shortlink/common/config/host-port.ts';
 import type { Config } from '../../config/options.ts';
 import { indexOfDirectory } from './layout.ts';
 import { firstTaken } from './taken-address.ts';

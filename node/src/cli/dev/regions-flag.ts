@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses `shortlink dev --regions eu:3,us:1`.
-import { isRegionName, regionNameRule } from '@shortlink/common/region-name.ts';
+import { isRegionName, regionNameRule } from '@shortlink/common/admin/region-name.ts';
 import { devMaxNodes } from './layout.ts';
 
 /** Returns the region of each node by index, or an error message. */

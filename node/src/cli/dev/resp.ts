@@ -2,8 +2,8 @@
 // Implements `shortlink dev --resp`: a listener for Redis clients on each node, and a cache as database 0.
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { formatHostPort, parseHostPort } from '@shortlink/common/host-port.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { formatHostPort, parseHostPort } from '@shortlink/common/config/host-port.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { clientOf } from '../client/api-client.ts';
 import { connectable, devHost } from './layout.ts';
 import type { DevNode } from './node-directories.ts';

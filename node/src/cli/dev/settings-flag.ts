@@ -2,7 +2,7 @@
 // Defines the `--set` flag, which sets options on new nodes.
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { formatProblem } from '@shortlink/common/options.ts';
+import { formatProblem } from '@shortlink/common/config/options.ts';
 import { variableOf } from '../../config/load.ts';
 import { parseSettings } from './layout.ts';
 import type { GivenOptions } from './layout.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Detects whether a port is in use, and by which process.
 import { createServer } from 'node:net';
-import { checkedHostPort } from '@shortlink/common/host-port.ts';
+import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
 import { ownerOfPort } from './port-owner.ts';
 
 /** An address on which this process cannot listen. */

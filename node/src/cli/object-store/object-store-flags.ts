@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the flags `--endpoint`, `--region`, `--path-style` and `--credentials-file`.
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { OptionTable } from '@shortlink/common/config/options.ts';
 import { objectStoreOptions } from '../../config/object-store-options.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 

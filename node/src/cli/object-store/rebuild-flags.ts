@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the flags that choose what `shortlink cluster rebuild` restores, and checks their combinations.
-import { checkBackupName } from '@shortlink/common/backup-name.ts';
+import { checkBackupName } from '@shortlink/common/admin/backup-name.ts';
+import { bucketServiceOf, isSameObjectStore } from '@shortlink/common/admin/object-store-url.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { bucketServiceOf, isSameObjectStore } from '@shortlink/common/object-store-url.ts';
-import type { OptionTable, RawValues } from '@shortlink/common/options.ts';
+import type { OptionTable, RawValues } from '@shortlink/common/config/options.ts';
 import { backupStoreSettings } from '../../config/backup-options.ts';
 import type { Config } from '../../config/options.ts';
 import { flagNames } from '../../engine/recovery/restore/rebuild-context.ts';

@@ -4,7 +4,7 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import type { LinkCount } from '../../engine/recovery/restore/count-links.ts';
 import type { OtherCluster } from '../../engine/recovery/restore/other-clusters.ts';
 import type { RebuildReport } from '../../engine/recovery/restore/rebuild-cluster.ts';

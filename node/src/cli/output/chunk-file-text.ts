@@ -2,15 +2,15 @@
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { fromUtf8, toHex } from '@shortlink/common/bytes.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
-import { attributesOf } from '@shortlink/common/link-attributes.ts';
+import { attributesOf } from '@shortlink/common/links/link-attributes.ts';
 import type { ChunkRow } from '../../core/chunk/format/chunk-row.ts';
 import { chunkFormatVersion } from '../../core/chunk/tail/chunk-footer.ts';
 import type { NamespaceProperties } from '../../core/chunk/tail/chunk-properties.ts';
 import type { ChunkTail } from '../../core/chunk/tail/chunk-tail.ts';
+import { decodeLinkRow } from '../../core/links/rows/link-row.ts';
 import { decodeIndexRow } from '../../core/statemachine/rows/index-row.ts';
 import { getUint64, namespaces } from '../../core/statemachine/rows/keys.ts';
 import { decodeKvValue } from '../../core/statemachine/rows/kv-row.ts';
-import { decodeLinkRow } from '../../core/statemachine/rows/link-row.ts';
 import { bytesJson } from './bytes-text.ts';
 
 const namespaceNames = new Map<number, string>(Object.entries(namespaces).map(([name, byte]) => [byte, name]));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
+import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 
 const idsPerRequest = 100;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { jsonText } from '@shortlink/common/cli/visible-text.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { OptionTable } from '@shortlink/common/config/options.ts';
 
 /** Flags of every command that prints a result. */
 export const outputFlags = {

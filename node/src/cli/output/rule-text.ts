@@ -2,7 +2,7 @@
 // The text form of a redirect rule, which `--rule` accepts and the link commands print.
 import type { RedirectRule } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import type { RuleCondition } from '@shortlink/common/redirect-rules.ts';
+import type { RuleCondition } from '@shortlink/common/links/redirect-rules.ts';
 
 const conditionNames = new Map<string, RuleCondition>([
   ['device', 'devices'],

@@ -2,8 +2,8 @@
 // Formats watch events as text or JSON.
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
-import { mapBooleanOptions, mapTextOptions, publicAttributesOf } from '@shortlink/common/link-attributes.ts';
-import { normalizeRule } from '@shortlink/common/redirect-rules.ts';
+import { mapBooleanOptions, mapTextOptions, publicAttributesOf } from '@shortlink/common/links/link-attributes.ts';
+import { normalizeRule } from '@shortlink/common/links/redirect-rules.ts';
 import type { Link } from '@shortlink/proto/links.ts';
 import type { Change, StreamState, WatchResponse } from '@shortlink/proto/watch.ts';
 import { bytesJson, bytesText } from './bytes-text.ts';

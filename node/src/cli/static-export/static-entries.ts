@@ -2,8 +2,8 @@
 // Converts the pages of an export to static entries. An alias gets the entry of its target, which may be on any page, so
 // the aliases wait for a second pass. Only they are kept in memory.
 import type { ExportedLink } from '@shortlink/client/api.gen.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
-import { aliasedCode, isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
+import { aliasedCode, isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import { staticEntry } from './static-entry.ts';
 import type { StaticEntry } from './static-entry.ts';
 

@@ -3,8 +3,8 @@
 // link is omitted.
 import type { ExportedLink } from '@shortlink/client/api.gen.ts';
 import { hasBooleanRestriction } from '@shortlink/client/boolean-options.gen.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
-import { isLinkCode } from '../../core/statemachine/codes/link-code.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
+import { isLinkCode } from '../../core/links/codes/link-code.ts';
 
 export type StaticEntry =
   /** `isSimplified` means that the link has options that are ignored, so that all visitors go to `url`. */

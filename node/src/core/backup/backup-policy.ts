@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Schedules the creation, verification and deletion of backups, and detects when they are overdue (`backup.*`).
-import { problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { isFuture } from '../cluster/retention-hold.ts';
 import { divergenceOf, isDoubtful, repairingBackup } from './backup-evidence.ts';
 import type { InspectedState } from './backup-evidence.ts';

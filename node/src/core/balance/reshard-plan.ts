@@ -3,7 +3,7 @@
 // alternate. A merged shard has at most a quarter of the size and load that would trigger a split. New shards must also
 // be quiet for `mergeAfterMs` before they can merge.
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { sizeText } from '@shortlink/common/size-text.ts';
+import { sizeText } from '@shortlink/common/text/size-text.ts';
 import { acceptsData } from '../cluster/cluster-map.ts';
 import type { ClusterMap } from '../cluster/cluster-map.ts';
 import { sizeOf } from '../cluster/shard-load.ts';

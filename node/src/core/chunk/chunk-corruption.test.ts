@@ -3,11 +3,11 @@
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { decodeChunkModel } from '../links/chunk/chunk-model.ts';
 import { decodeBlock } from './blocks/decode-block.ts';
 import { openTail } from './chunk-source.ts';
 import { ChunkCorruptError } from './format/chunk-corrupt-error.ts';
 import type { ChunkRow } from './format/chunk-row.ts';
-import { decodeChunkModel } from './links/chunk-model.ts';
 import { BlockIndex } from './tail/block-index.ts';
 import { footerBytes } from './tail/chunk-footer.ts';
 import { decodeChunkProperties } from './tail/chunk-properties.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert, defined, InvariantError } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
+import { encodeChunkModel } from '../links/chunk/chunk-model.ts';
 import { namespaces, pointNamespaces } from '../statemachine/rows/keys.ts';
 import { BlockCutter } from './blocks/block-cutter.ts';
 import type { BlockRows } from './blocks/block-cutter.ts';
@@ -11,7 +12,6 @@ import { defaultChunkParameters, linkBlockMaxBytes } from './format/chunk-parame
 import type { ChunkParameters } from './format/chunk-parameters.ts';
 import type { ChunkRow, DescribeRow } from './format/chunk-row.ts';
 import type { Compression } from './format/frame.ts';
-import { encodeChunkModel } from './links/chunk-model.ts';
 import { ContentDigest } from './rows/content-digest.ts';
 import { RowSum } from './rows/row-sum.ts';
 import { encodeBlockIndex, separatorOf } from './tail/block-index.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores bans in the cluster map, where every write can check them without a read.
-import { restrictionsMax } from '@shortlink/common/domains.ts';
+import { restrictionsMax } from '@shortlink/common/links/domains.ts';
 import type { ClusterMap } from './cluster-map.ts';
 import type { BanCommand } from './meta-commands.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores cache definitions and owners in the cluster map (docs/spec/caches.md).
 import { defined } from '@shortlink/common/assert.ts';
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { cacheNamed, ownerCandidates } from './caches.ts';
 import type { CacheCommand } from './caches.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { domainLimits } from '@shortlink/common/domains.ts';
 import { newestLevel } from '@shortlink/common/levels.ts';
+import { domainLimits } from '@shortlink/common/links/domains.ts';
 import { expect, it } from 'vitest';
 import { applyDomainCommand } from './apply-domains.ts';
 import type { DomainCommand } from './meta-commands.ts';

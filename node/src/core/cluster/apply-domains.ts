@@ -6,8 +6,8 @@
 // another domain releases it in the same command, so it never serves the default domain in between.
 import { defined } from '@shortlink/common/assert.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
-import { changedSite, siteLimits } from '@shortlink/common/domain-site.ts';
-import { defaultDomain, domainLimits, findDomain, hostsOf, restrictionsMax } from '@shortlink/common/domains.ts';
+import { changedSite, siteLimits } from '@shortlink/common/links/domain-site.ts';
+import { defaultDomain, domainLimits, findDomain, hostsOf, restrictionsMax } from '@shortlink/common/links/domains.ts';
 import { defaultHostDropLevel, domainHostLevel, hostMoveLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, Domain, RetiredHost } from './cluster-map.ts';

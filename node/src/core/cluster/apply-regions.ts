@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes the home regions of the cluster and of its shards. Only the map changes here; the membership planner then moves
 // the replicas.
+import { isRegionName, regionNameRule } from '@shortlink/common/admin/region-name.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { isRegionName, regionNameRule } from '@shortlink/common/region-name.ts';
 import { acceptsData } from './cluster-map.ts';
 import type { ClusterMap, ShardInfo } from './cluster-map.ts';
 import type { RegionChange } from './meta-commands.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the IDs of revoked tokens in the cluster map, in bounded space and without losing a revocation (ADR 0041).
-import { revocationLimits, parseTokenId } from '@shortlink/common/token-id.ts';
+import { revocationLimits, parseTokenId } from '@shortlink/common/people/token-id.ts';
 import { clockLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, DeniedTokens } from './cluster-map.ts';

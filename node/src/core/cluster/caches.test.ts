@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { describe, expect, it } from 'vitest';
 import { cacheLevel } from '../stored-levels.ts';
 import { applyMetaCommand } from './apply-meta.ts';

@@ -3,9 +3,9 @@
 // The meta group replicates the map and changes it only through `MetaCommand`s. Each change increments the map's epoch.
 // Every node caches the newest map that it has seen, and routes requests with `shardOf`.
 import { compareBytes } from '@shortlink/common/bytes.ts';
-import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
+import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
 import type { RingMember } from '../placement/ring.ts';
 import type { ClusterClock } from './retention-hold.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates the cluster maps and meta group commands received from other nodes, so that malformed data never enters the
 // meta group's log.
-import type { DomainSite } from '@shortlink/common/domain-site.ts';
+import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
 import {
   hasFields,
   isBytes,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the commands that change the cluster map, including the operator's admin commands.
-import type { DomainSite } from '@shortlink/common/domain-site.ts';
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
+import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
 import type { CacheCommand } from './caches.ts';
 import type { Ban, ClusterPolicy, Domain, CutRule, NodeDescription } from './cluster-map.ts';
 import type { AdvanceHistory, HistoryToken } from './history-token.ts';

@@ -4,7 +4,7 @@
 // is treated as having a single home region with an empty name, so the same placement code works with and without
 // regions. See docs/spec/regions.md.
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
-import { codeSpace } from '../statemachine/codes/code-space.ts';
+import { codeSpace } from '../links/codes/code-space.ts';
 import { findShard } from './cluster-map.ts';
 import type { ClusterMap, NodeInfo, Regions, ReplicaInfo, ShardInfo } from './cluster-map.ts';
 

@@ -2,7 +2,7 @@
 // A restore keeps the feature level of its backup, and must retire hosts at any level. At the lowest levels, applying a
 // domain command drops `retiredHosts`. The restore therefore uses `hostsToRetire` there, which commands leave alone
 // until `raiseLevel` converts it.
-import { findDomain } from '@shortlink/common/domains.ts';
+import { findDomain } from '@shortlink/common/links/domains.ts';
 import { restoredHostLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, RetiredHost } from './cluster-map.ts';

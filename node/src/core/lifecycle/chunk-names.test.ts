@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { checkObjectName } from '@shortlink/common/object-name.ts';
+import { checkObjectName } from '@shortlink/common/admin/object-name.ts';
 import { expect, it } from 'vitest';
 import { chunkName, chunkPrefix, parseChunkName } from './chunk-names.ts';
 

@@ -5,13 +5,13 @@
 // state hash, which detects divergence between replicas.
 import { assert, InvariantError } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { recordingEvents } from '../links/events/link-events.ts';
 import type { ApplyContext } from './commands/base/apply-context.ts';
 import { dedupKeysOf, isMaintenance, specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { decodeEntry } from './entry-codec.ts';
 import type { EntryContent } from './entry-codec.ts';
 import { findStoredResult, storeResult, rotateEpochs } from './idempotency.ts';
-import { recordingEvents } from './link-events.ts';
 import type { CommandResult } from './results/command-result.ts';
 import { generationKey, idempotencyKey } from './rows/keys.ts';
 import { servingStateOf } from './state/resharding-state.ts';

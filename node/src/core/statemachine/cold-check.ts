@@ -5,7 +5,7 @@
 import type { ColdRow } from './commands/base/cold-lookup.ts';
 import { specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
-import type { ColdFound, ColdNeed } from './reads/cold-overlay.ts';
+import type { ColdFound, ColdNeed } from './reads/base/cold-overlay.ts';
 import { generationKey, namespaces } from './rows/keys.ts';
 import type { PointRow } from './rows/keys.ts';
 import { withoutValue } from './rows/kv-row.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromHex, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
+import type { Link } from '../links/rows/link.ts';
 import { decodeCommand, encodeCommand } from './command-codec.ts';
 import type { Command } from './commands/table.ts';
 import type { CommandResult } from './results/command-result.ts';
 import { decodeResult, encodeResult } from './results/result-codec.ts';
-import type { Link } from './rows/link.ts';
 import { encodeShardState } from './state/shard-state.ts';
 import {
   createLink,

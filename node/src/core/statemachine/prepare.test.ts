@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
-import { codeAt } from './codes/code-list.ts';
-import { inRange } from './codes/code-space.ts';
-import type { CodeRange, RandomBytes } from './codes/code-space.ts';
-import { routingPoint } from './codes/routing-point.ts';
-import type { CreateLink } from './commands/links/create-link.ts';
+import { codeAt } from '../links/codes/code-list.ts';
+import { inRange } from '../links/codes/code-space.ts';
+import type { CodeRange, RandomBytes } from '../links/codes/code-space.ts';
+import { routingPoint } from '../links/codes/routing-point.ts';
+import type { CreateLink } from '../links/commands/create-link.ts';
 import type { Command } from './commands/table.ts';
 import { prepareCommands } from './prepare.ts';
 import type { Prepared } from './prepare.ts';

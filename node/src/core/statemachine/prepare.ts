@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { drawCodes } from './codes/draw-codes.ts';
-import type { Draw, DrawContext } from './codes/draw-codes.ts';
+import { drawCodes } from '../links/codes/draw-codes.ts';
+import type { Draw, DrawContext } from '../links/codes/draw-codes.ts';
 import { actorAt } from './commands/base/actors.ts';
 import { commandProblem, specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which shard executes a command.
-import { drawnCodes } from './codes/code-list.ts';
-import { inRange } from './codes/code-space.ts';
-import type { CodeRange } from './codes/code-space.ts';
+import { drawnCodes } from '../links/codes/code-list.ts';
+import { inRange } from '../links/codes/code-space.ts';
+import type { CodeRange } from '../links/codes/code-space.ts';
 import { specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { isOverviewSeries, seriesRoutingKey } from './rows/series-row.ts';

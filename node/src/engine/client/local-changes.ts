@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import type { Changes } from '../../core/statemachine/reads/change-log.ts';
+import type { Changes } from '../../core/statemachine/reads/base/change-log.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
 import type { ShardSignal } from '../contract/shard-signal.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import type { ColdNeed, ColdOverlay } from '../../core/statemachine/reads/cold-overlay.ts';
+import type { ColdNeed, ColdOverlay } from '../../core/statemachine/reads/base/cold-overlay.ts';
+import type { ReadOp, ReadResult } from '../../core/statemachine/reads/base/reads.ts';
 import { executeHotRead, executeRead } from '../../core/statemachine/reads/execute-read.ts';
-import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';

@@ -7,7 +7,7 @@ import { shardOf } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { isKeyedBatch, specOf } from '../../core/statemachine/commands/table.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
-import type { ReadOp } from '../../core/statemachine/reads/reads.ts';
+import type { ReadOp } from '../../core/statemachine/reads/base/reads.ts';
 import { specOfRead } from '../../core/statemachine/reads/table.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { ColdOverlay, coldRoundsMax } from '../../core/statemachine/reads/cold-overlay.ts';
-import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
+import { ColdOverlay, coldRoundsMax } from '../../core/statemachine/reads/base/cold-overlay.ts';
+import type { ReadOp, ReadResult } from '../../core/statemachine/reads/base/reads.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ColdTier } from '../../ports/cold-tier.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';

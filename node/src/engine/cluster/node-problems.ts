@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { onePerState, problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { onePerState, problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Clock } from '../../ports/clock.ts';

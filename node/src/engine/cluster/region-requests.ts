@@ -6,7 +6,7 @@ import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { RegionChange } from '../../core/cluster/meta-commands.ts';
 import { describeRegion, homeOf, regionsOf, writingRegion } from '../../core/cluster/regions.ts';
 import { describeResharding } from '../../core/cluster/resharding-steps.ts';
-import { codeSpace, middleCode } from '../../core/statemachine/codes/code-space.ts';
+import { codeSpace, middleCode } from '../../core/links/codes/code-space.ts';
 import type { AdminRequest, AdminResponse } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
 import type { ReshardingRequests } from '../resharding/resharding-requests.ts';

@@ -8,7 +8,7 @@ import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { readShape } from '../../core/cluster/map-codec.ts';
 import { validateResharding } from '../../core/cluster/resharding-steps.ts';
 import { sizeOf } from '../../core/cluster/shard-load.ts';
-import { middleCode } from '../../core/statemachine/codes/code-space.ts';
+import { middleCode } from '../../core/links/codes/code-space.ts';
 import type { AdminResponse, LoadReport } from '../../ports/admin.ts';
 import { isCutReport, isLoadReport } from '../balance/probe-messages.ts';
 import type { CutRequest } from '../balance/probe-messages.ts';

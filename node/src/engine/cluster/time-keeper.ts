@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { whyImpossible } from '../../core/cluster/impossible-time.ts';

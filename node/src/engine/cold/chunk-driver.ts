@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { defaultCheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { CheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { ChunkPolicy } from '../../core/lifecycle/plan-generations.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { BytePacer } from '@shortlink/common/byte-pacer.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
+import { BytePacer } from '@shortlink/common/throttling/byte-pacer.ts';
 import { noWindow } from '../../core/backup/retention-window.ts';
 import type { RetentionWindow } from '../../core/backup/retention-window.ts';
 import type { ChunkCodec } from '../../core/chunk/format/chunk-codec.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { coldRoundsMax } from '../../core/statemachine/reads/cold-overlay.ts';
+import { coldRoundsMax } from '../../core/statemachine/reads/base/cold-overlay.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ColdTier } from '../../ports/cold-tier.ts';
 import type { ForwardStatus } from '../../ports/peers.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ReadOp, ReadResult } from '../../core/statemachine/reads/base/reads.ts';
 import { decodeReadOp, decodeReadResult, encodeReadResult } from '../../core/statemachine/reads/read-codec.ts';
-import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
 import { decodeRequest } from '../machines/shard-machine.ts';
 import { decodeGatewayRequest, encodeGatewayResponse } from '../wire/gateway-lease-codec.ts';
 import { errorPayload } from '../wire/respond.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardSize } from '../../core/cluster/shard-load.ts';
 import type { ConfState, Entry } from '../../core/raft/model/types.ts';
-import type { ColdFound, ColdOverlay } from '../../core/statemachine/reads/cold-overlay.ts';
+import type { ColdFound, ColdOverlay } from '../../core/statemachine/reads/base/cold-overlay.ts';
 import type { ColdQuery } from '../../ports/cold-tier.ts';
 import type { KeyRange, WriteBatch } from '../../ports/kv-engine.ts';
 import type { ResponseMetadata } from '../../ports/peers.ts';

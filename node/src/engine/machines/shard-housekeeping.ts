@@ -3,7 +3,7 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { minimumLevel } from '@shortlink/common/levels.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { areLinksHeld, retentionHeldAtMs, timeOffsetMs } from '../../core/cluster/retention-hold.ts';
-import { findExpired } from '../../core/statemachine/collect.ts';
+import { findExpired } from '../../core/links/find-expired.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { EntryContent } from '../../core/statemachine/entry-codec.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';

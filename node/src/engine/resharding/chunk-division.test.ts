@@ -23,7 +23,7 @@ import { appendStream, changeStream } from '../../core/statemachine/testing/stre
 import { callWithin } from '../../ports/deadline.ts';
 import { listAcrossShards } from '../../services/links/link-pages.ts';
 import { MergedRows } from '../cold/merge/merged-rows.ts';
-import { rowsOfChunk } from '../cold/merge/rows-of-chunk.ts';
+import { rowsOfChunk } from '../cold/read/rows-of-chunk.ts';
 import type { ChunkClusterOptions } from '../cold/testing/chunk-cluster.ts';
 import { decodeList } from '../wire/shard-payload.ts';
 import { linearizable, ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { ReshardingPlan } from '../../core/cluster/meta-commands.ts';
 import { decodeCommand } from '../../core/statemachine/command-codec.ts';
 import { createLink, kvBatch, kvWrites, operation } from '../../core/statemachine/testing/commands.ts';
-import { newReshardingService } from '../../services/admin/resharding.ts';
+import { newReshardingService } from '../../services/admin/cluster/resharding.ts';
 import { ShardsClient } from '../client/shards-client.ts';
 import { decodeList } from '../wire/shard-payload.ts';
 import { splitAt, ReshardingCluster, timeout } from './testing/resharding-cluster.ts';

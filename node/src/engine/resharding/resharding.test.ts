@@ -8,7 +8,7 @@ import { MemoryBucket } from '../../../sim/object-store/memory-bucket.ts';
 import { padShard } from '../../core/lifecycle/chunk-names.ts';
 import { decodeCommand } from '../../core/statemachine/command-codec.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
-import type { ReadOp } from '../../core/statemachine/reads/reads.ts';
+import type { ReadOp } from '../../core/statemachine/reads/base/reads.ts';
 import { recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import {
   createLink,
@@ -20,9 +20,9 @@ import {
   updateLink,
 } from '../../core/statemachine/testing/commands.ts';
 import { appendStream } from '../../core/statemachine/testing/stream-commands.ts';
-import { newKvWriteMany } from '../../services/kv/write-many.ts';
+import { newKvWriteMany } from '../../services/data/kv/write-many.ts';
+import { listAllStreams } from '../../services/data/streams/list-streams.ts';
 import { listAcrossShards } from '../../services/links/link-pages.ts';
-import { listAllStreams } from '../../services/streams/list-streams.ts';
 import { ClusterManifests } from '../recovery/backup/cluster-manifests.ts';
 import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
 import { decodeList } from '../wire/shard-payload.ts';

@@ -3,7 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { listingText } from '@shortlink/common/cli/shard-commands.ts';
 import { expect, it } from 'vitest';
 import { kvPut } from '../../core/statemachine/testing/commands.ts';
-import { newReshardingService } from '../../services/admin/resharding.ts';
+import { newReshardingService } from '../../services/admin/cluster/resharding.ts';
 import { ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';
 
 const minuteMs = 60_000;

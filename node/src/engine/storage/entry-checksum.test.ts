@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { createLink } from '../../core/statemachine/testing/commands.ts';
-import { LinkFeed } from '../../services/search/link-feed.ts';
+import { LinkFeed } from '../../services/links/search/link-feed.ts';
 import { ReshardingCluster } from '../resharding/testing/resharding-cluster.ts';
 
 async function clusterWith(codes: readonly string[]): Promise<ReshardingCluster> {

@@ -3,7 +3,7 @@
 import { crc32c } from '@shortlink/common/crc32c.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
-import type { ChangeLog, Changes } from '../../core/statemachine/reads/change-log.ts';
+import type { ChangeLog, Changes } from '../../core/statemachine/reads/base/change-log.ts';
 import { ChangedPoints } from '../../core/statemachine/reads/changed-points.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';

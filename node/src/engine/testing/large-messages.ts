@@ -2,10 +2,10 @@
 // Test helpers that append and read large stream messages on in-process engines.
 import { createHash } from 'node:crypto';
 import { noColdTier } from '../../ports/cold-tier.ts';
-import { newLargeMessages } from '../../services/streams/large/large-messages.ts';
-import type { Pieces } from '../../services/streams/large/split-parts.ts';
-import { StreamJanitor } from '../../services/streams/maintenance/stream-janitor.ts';
-import { newStreamService } from '../../services/streams/streams.ts';
+import { newLargeMessages } from '../../services/data/streams/large/large-messages.ts';
+import type { Pieces } from '../../services/data/streams/large/split-parts.ts';
+import { StreamJanitor } from '../../services/data/streams/maintenance/stream-janitor.ts';
+import { newStreamService } from '../../services/data/streams/streams.ts';
 import { ShardsClient } from '../client/shards-client.ts';
 import type { Engine } from '../engine.ts';
 import type { ClockDriver } from './engine-client.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { LinkResolution } from '../../core/statemachine/reads/resolution.ts';
+import type { LinkResolution } from '../../core/links/reads/resolution.ts';
 import { noColdTier } from '../../ports/cold-tier.ts';
-import { LeasedResolver } from '../client/link-cache/leased-resolver.ts';
-import { LinkCache } from '../client/link-cache/link-cache.ts';
 import { ShardsClient } from '../client/shards-client.ts';
 import type { Engine } from '../engine.ts';
+import { LeasedResolver } from '../links/cache/leased-resolver.ts';
+import { LinkCache } from '../links/cache/link-cache.ts';
 import type { TestCluster } from './test-cluster.ts';
 
 const shard = 1;

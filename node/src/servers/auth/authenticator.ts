@@ -11,8 +11,8 @@
 // how a revocation closes subscriptions.
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
-import { teamNameOf, teamPrefix } from '@shortlink/common/team-names.ts';
+import { teamNameOf, teamPrefix } from '@shortlink/common/people/team-names.ts';
+import { RateLimiter } from '@shortlink/common/throttling/rate-limiter.ts';
 import { freshMs } from '../../services/people/record-cache.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import {

@@ -3,7 +3,7 @@
 import { read, write } from '@shortlink/api/permissions.ts';
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { sessionCredential } from '../../services/events/session-credential.ts';
+import { sessionCredential } from '../../services/admin/audit-log/session-credential.ts';
 import type { Caller, Viewer } from '../../services/shared/dependencies.ts';
 import { formatGrant } from './grants.ts';
 import type { Principal } from './principals.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The credentials that a client presents, and the static tokens that they are checked against.
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
-import { teamPrefix } from '@shortlink/common/team-names.ts';
+import { teamPrefix } from '@shortlink/common/people/team-names.ts';
 
 export interface TokenEntry {
   /** A `limited` token has only the permissions in `grants`. */

@@ -3,11 +3,11 @@
 import { keyText } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
-import { cacheNamePattern } from '@shortlink/common/cache-limits.ts';
+import { cacheNamePattern } from '@shortlink/common/data/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isPersonName, literalWarning } from '@shortlink/common/owner-names.ts';
+import { isPersonName, literalWarning } from '@shortlink/common/people/owner-names.ts';
+import { coversPattern, patternProblem, patternWarning } from '../../services/data/watch/stream-pattern.ts';
 import { normalizeCode } from '../../services/links/fields/link-codes.ts';
-import { coversPattern, patternProblem, patternWarning } from '../../services/watch/stream-pattern.ts';
 import { coversRooms } from './room-permissions.ts';
 
 const form =

@@ -3,8 +3,8 @@
 // credential.
 import { hash, randomBytes } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { formatTokenId } from '@shortlink/common/token-id.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
+import { formatTokenId } from '@shortlink/common/people/token-id.ts';
+import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 import { checkGrants, formatGrant } from './grants.ts';
 import type { Principal, SignedTokens } from './principals.ts';
 import { signedTokenMaxLength } from './signed-token.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resolves each kind of credential to its principal.
 import { hash } from 'node:crypto';
-import type { Role } from '@shortlink/common/roles.ts';
-import { revocationLimits } from '@shortlink/common/token-id.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { revocationLimits } from '@shortlink/common/people/token-id.ts';
+import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 import { apiKeyPrefix } from '../../services/people/api-keys.ts';
 import type { ApiKey, ApiKeys } from '../../services/people/api-keys.ts';
 import type { Session, Sessions } from '../../services/people/sessions.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A principal is an authenticated client together with its permissions.
 import type { Permission, Scope } from '@shortlink/api/permissions.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
+import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { isGranted, ownerOf } from './grants.ts';
 import type { TokenKeys } from './token-keys.ts';

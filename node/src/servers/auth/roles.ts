@@ -2,7 +2,7 @@
 // Maps roles to permissions. The `admin` role is a scope; the other roles are predefined lists of grants.
 import { read, write } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { apiKeyPrefix } from '../../services/people/api-keys.ts';
 import type { ApiKey, NewApiKey } from '../../services/people/api-keys.ts';
 import { parseGrant } from './grants.ts';

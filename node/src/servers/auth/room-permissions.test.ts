@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { matchesGlob } from '@shortlink/common/glob.ts';
+import { matchesGlob } from '@shortlink/common/data/glob.ts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatGrant, grantWarning, isGranted, parseGrant, parseGrants } from './grants.ts';

@@ -3,9 +3,9 @@
 // literal room names are escaped. This distinguishes the room named `a*`, which a grant for `a?` covers, from the
 // pattern `a*` in a subscription or delegated token, which that grant must not cover.
 import type { Permission } from '@shortlink/api/permissions.ts';
-import { matchesGlob } from '@shortlink/common/glob.ts';
+import { matchesGlob } from '@shortlink/common/data/glob.ts';
 import type { SubscribeRequest } from '../../ports/rooms.ts';
-import { roomLimits } from '../../services/rooms/room-limits.ts';
+import { roomLimits } from '../../services/data/rooms/room-limits.ts';
 
 /** The part of a pattern before its first wildcard. */
 const literalStart = /^(?:[^*?[\\]|\\.)*/s;

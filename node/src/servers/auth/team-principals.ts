@@ -2,7 +2,7 @@
 // A request acts for one owner. A member who selects a team keeps their role, and the team's creator ID takes the place
 // of their own. Everything that filters by creator therefore works for teams unchanged.
 import type { Permission } from '@shortlink/api/permissions.ts';
-import { teamPrefix } from '@shortlink/common/team-names.ts';
+import { teamPrefix } from '@shortlink/common/people/team-names.ts';
 import { isMember } from '../../services/people/teams.ts';
 import type { Member, Team, Teams } from '../../services/people/teams.ts';
 import type { Principal } from './principals.ts';

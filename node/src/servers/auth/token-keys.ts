@@ -4,7 +4,7 @@ import { scryptSync } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { parseTokenId } from '@shortlink/common/token-id.ts';
+import { parseTokenId } from '@shortlink/common/people/token-id.ts';
 import type { ClusterMap, DeniedTokens } from '../../core/cluster/cluster-map.ts';
 import { publicKeyText, readSignedToken, readUnverifiedToken, signToken } from './signed-token.ts';
 import type { SignedToken, TokenClaims } from './signed-token.ts';

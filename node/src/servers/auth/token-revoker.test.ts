@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { revocationLimits, formatTokenId } from '@shortlink/common/token-id.ts';
+import { revocationLimits, formatTokenId } from '@shortlink/common/people/token-id.ts';
 import { expect, test } from 'vitest';
 import { issuerOf } from './issue-token.ts';
 import { scopedPrincipal } from './principals.ts';

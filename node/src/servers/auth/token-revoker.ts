@@ -2,9 +2,9 @@
 // Decides who may revoke a signed token, and sends revocations to the meta group in batches.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { revocationLimits, parseTokenId, signedTokenLimits } from '@shortlink/common/token-id.ts';
+import { revocationLimits, parseTokenId, signedTokenLimits } from '@shortlink/common/people/token-id.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { AdminService } from '../../services/admin/nodes.ts';
+import type { AdminService } from '../../services/admin/cluster/nodes.ts';
 import { issuerOf } from './issue-token.ts';
 import type { Principal } from './principals.ts';
 import type { TokenKeys } from './token-keys.ts';

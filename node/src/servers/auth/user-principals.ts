@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The principals of users. Their sessions and personal keys have the role that the user has now, and their held keys at most that.
-import type { Role } from '@shortlink/common/roles.ts';
-import { teamNameOf } from '@shortlink/common/team-names.ts';
-import { creatorIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { teamNameOf } from '@shortlink/common/people/team-names.ts';
+import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import type { ApiKey } from '../../services/people/api-keys.ts';
 import { commonRole, readOwnGrant } from '../../services/people/role-limits.ts';
 import type { Teams } from '../../services/people/teams.ts';

@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http';
 import { extname } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { checkedHostPort, isWildcard } from '@shortlink/common/host-port.ts';
+import { checkedHostPort, isWildcard } from '@shortlink/common/config/host-port.ts';
 import type { ConsoleBundle } from './console-bundle.ts';
 
 export interface ConsoleResponse {

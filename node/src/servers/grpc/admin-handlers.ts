@@ -22,10 +22,10 @@ import {
 import type { ClusterMap, ReplicaInfo } from '../../core/cluster/cluster-map.ts';
 import type { NodeStatus, ReplicaStatus } from '../../ports/admin.ts';
 import type { RingReport } from '../../ports/ring-report.ts';
-import { clusterProblems } from '../../services/admin/cluster-health.ts';
-import type { AdminService } from '../../services/admin/nodes.ts';
-import { regionName } from '../../services/admin/regions.ts';
-import { cacheStatuses } from '../../services/caches/caches.ts';
+import { clusterProblems } from '../../services/admin/cluster/cluster-health.ts';
+import type { AdminService } from '../../services/admin/cluster/nodes.ts';
+import { regionName } from '../../services/admin/cluster/regions.ts';
+import { cacheStatuses } from '../../services/data/caches/caches.ts';
 import { version } from '../../telemetry/version.ts';
 import type { BackupCalls } from './backup-handlers.ts';
 import { cacheMessage } from './cache-handlers.ts';

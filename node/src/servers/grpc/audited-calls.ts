@@ -4,8 +4,8 @@
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
 import { ServerInterceptingCall, status as codes } from '@grpc/grpc-js';
 import type { handleUnaryCall, Metadata, ServerInterceptingCallInterface } from '@grpc/grpc-js';
-import type { EventDetails } from '@shortlink/common/events.ts';
-import type { EventService } from '../../services/events/events.ts';
+import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
+import type { EventService } from '../../services/admin/audit-log/events.ts';
 import type { WriteOptions } from '../../services/shared/dependencies.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { credentialOf } from '../auth/authorization.ts';

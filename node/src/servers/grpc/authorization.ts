@@ -3,9 +3,9 @@
 import { ServerInterceptingCall } from '@grpc/grpc-js';
 import type { Metadata, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js';
 import type { Scope } from '@shortlink/api/permissions.ts';
+import { operatorHeader } from '@shortlink/common/admin/managed-resources.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { operatorHeader } from '@shortlink/common/managed.ts';
-import { teamHeader } from '@shortlink/common/team-names.ts';
+import { teamHeader } from '@shortlink/common/people/team-names.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { anonymousCaller, errorOfRejection, keepLoaded, recheckMs } from '../auth/authenticator.ts';
 import type { Authenticator, AuthResult } from '../auth/authenticator.ts';

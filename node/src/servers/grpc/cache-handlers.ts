@@ -2,10 +2,10 @@
 // Implements the gRPC services of caches (caches.v1).
 import { create } from '@bufbuild/protobuf';
 import { keyText } from '@shortlink/api/permissions.ts';
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { CacheAdminService, CacheSchema, CacheService as CacheContract, EntrySchema } from '@shortlink/proto/caches.ts';
 import type { Cache, Entry } from '@shortlink/proto/caches.ts';
-import type { CacheItem, CacheService, CacheStatus } from '../../services/caches/caches.ts';
+import type { CacheItem, CacheService, CacheStatus } from '../../services/data/caches/caches.ts';
 import type { GrpcContext } from './call-context.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { unary } from './unary.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the acknowledgement level from the metadata of a gRPC call.
 import { Metadata } from '@grpc/grpc-js';
-import { ackHeader, ackLevelOf, invalidAck } from '@shortlink/common/ack-level.ts';
-import type { AckLevel } from '@shortlink/common/ack-level.ts';
+import { ackHeader, ackLevelOf, invalidAck } from '@shortlink/common/data/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/data/ack-level.ts';
 
 interface Call {
   readonly metadata: Metadata;

@@ -3,8 +3,8 @@
 import type { Metadata } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { Acks } from '../../services/acks/acks.ts';
-import type { ShortUrls } from '../../services/domains/short-urls.ts';
+import type { Acks } from '../../services/data/acks/acks.ts';
+import type { ShortUrls } from '../../services/links/domains/short-urls.ts';
 import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { Authenticator } from '../auth/authenticator.ts';

@@ -17,8 +17,8 @@ import {
   SetFenceResponseSchema,
   TrimResponseSchema,
 } from '@shortlink/proto/streams.ts';
-import type { Change, ChangeResult, ChangeService } from '../../services/changes/changes.ts';
-import type { ShortUrls } from '../../services/domains/short-urls.ts';
+import type { Change, ChangeResult, ChangeService } from '../../services/data/transactions/transactions.ts';
+import type { ShortUrls } from '../../services/links/domains/short-urls.ts';
 import type { Owners } from '../../services/people/owners.ts';
 import type { GrpcContext } from './call-context.ts';
 import { changesOf, linkMessage, newLinkOf } from './link-message.ts';

@@ -10,8 +10,8 @@ import {
   WaitStep,
 } from '@shortlink/proto/admin.ts';
 import type { ChunkObject, ChunkRecord } from '../../core/lifecycle/types.ts';
-import type { GenerationStatus } from '../../services/admin/chunk-page.ts';
-import type { ChunkService, PublishedChunks, UploadOutcome } from '../../services/admin/chunks.ts';
+import type { GenerationStatus } from '../../services/admin/cluster/chunk-page.ts';
+import type { ChunkService, PublishedChunks, UploadOutcome } from '../../services/admin/cluster/chunks.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';
 import type { RawHandlers } from './raw-service.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { areJsonValues, isJson } from '@shortlink/common/data/json-type.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { checkJson } from '@shortlink/common/json-syntax.ts';
-import { areJsonValues, isJson } from '@shortlink/common/json-type.ts';
-import type { Append, StreamService } from '../../services/streams/streams.ts';
+import { checkJson } from '@shortlink/common/text/json-syntax.ts';
+import type { Append, StreamService } from '../../services/data/streams/streams.ts';
 import { decodeBody } from '../shared/body-encoding.ts';
 
 /**

@@ -26,8 +26,8 @@ import type {
   ReadResponse,
   StreamRangeRequest,
 } from '@shortlink/proto/kv.ts';
-import type { KvService } from '../../services/kv/kv.ts';
-import type { KvWriteRequest, KvWritten } from '../../services/kv/write-many.ts';
+import type { KvService } from '../../services/data/kv/kv.ts';
+import type { KvWriteRequest, KvWritten } from '../../services/data/kv/write-many.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';

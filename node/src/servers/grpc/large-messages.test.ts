@@ -15,7 +15,7 @@ import {
 } from '@shortlink/proto/streams.ts';
 import type { AppendLargeResponse, ReadValueResponse } from '@shortlink/proto/streams.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { newLargeMessages } from '../../services/streams/large/large-messages.ts';
+import { newLargeMessages } from '../../services/data/streams/large/large-messages.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { asApp, startGrpc } from './testing/grpc-fixture.ts';
 import type { GrpcFixture } from './testing/grpc-fixture.ts';

@@ -9,13 +9,13 @@ import {
   publicAttributeNames,
   publicAttributesOf,
   settableOptionNames,
-} from '@shortlink/common/link-attributes.ts';
-import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
-import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
+} from '@shortlink/common/links/link-attributes.ts';
+import type { LinkOptions } from '@shortlink/common/links/link-attributes.ts';
+import { originalCreationMs, originalUpdateMs } from '@shortlink/common/links/link-origin.ts';
 import { LinkSchema, RedirectRuleSchema } from '@shortlink/proto/links.ts';
 import type { Link as LinkMessage, NewLink as NewLinkMessage, UpdateLinkRequest } from '@shortlink/proto/links.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
-import type { ShortUrls } from '../../services/domains/short-urls.ts';
+import type { Link } from '../../core/links/rows/link.ts';
+import type { ShortUrls } from '../../services/links/domains/short-urls.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinkChanges } from '../../services/links/write/change-links.ts';
 import type { SavedLink } from '../../services/links/write/link-warnings.ts';

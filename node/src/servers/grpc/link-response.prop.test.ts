@@ -3,7 +3,7 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { BatchCreateLinksResponseSchema, MutateResponseSchema, ReadResponseSchema } from '@shortlink/proto/links.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ShortUrls } from '../../services/domains/short-urls.ts';
+import { ShortUrls } from '../../services/links/domains/short-urls.ts';
 import { linkMessage } from './link-message.ts';
 import { encodeLinkResponse, encodeLinkResult } from './link-response.ts';
 

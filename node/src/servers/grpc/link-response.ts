@@ -3,11 +3,11 @@
 // encoder takes eight times as long.
 import { create, toBinary } from '@bufbuild/protobuf';
 import { varintSize } from '@shortlink/common/byte-writer.ts';
-import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
-import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
+import { publicAttributesOf } from '@shortlink/common/links/link-attributes.ts';
+import { originalCreationMs, originalUpdateMs } from '@shortlink/common/links/link-origin.ts';
 import { LinkSchema } from '@shortlink/proto/links.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
-import type { ShortUrls } from '../../services/domains/short-urls.ts';
+import type { Link } from '../../core/links/rows/link.ts';
+import type { ShortUrls } from '../../services/links/domains/short-urls.ts';
 import { optionFieldsOf } from './link-message.ts';
 
 /** The Protobuf wire types that a link uses. */

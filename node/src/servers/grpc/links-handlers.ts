@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the gRPC calls that create, read, update, delete and list links (links.v1).
 import { create } from '@bufbuild/protobuf';
-import { domainLimits } from '@shortlink/common/domains.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { domainLimits } from '@shortlink/common/links/domains.ts';
 import {
   BatchCreateLinksResponseSchema,
   CreateLinkResponseSchema,
@@ -33,8 +33,8 @@ import type {
   ReadResponse,
   UpdateLinkRequest,
 } from '@shortlink/proto/links.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
-import type { ShortUrls } from '../../services/domains/short-urls.ts';
+import type { Link } from '../../core/links/rows/link.ts';
+import type { ShortUrls } from '../../services/links/domains/short-urls.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import { pageMaxBytes } from '../../services/links/response-size.ts';
 import type { CreateOutcome, CreateRequest } from '../../services/links/write/create-request.ts';

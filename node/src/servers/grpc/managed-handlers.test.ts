@@ -6,7 +6,7 @@ import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import { ManagedService } from '@shortlink/proto/managed.ts';
 import type { DomainSchema } from '@shortlink/proto/managed.ts';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { sampleSite } from '../../services/domains/site/testing/sample-site.ts';
+import { sampleSite } from '../../services/links/domains/site/testing/sample-site.ts';
 import { ManagedKeys } from '../../services/people/managed-keys.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { newAuthenticator } from '../auth/authenticator.ts';

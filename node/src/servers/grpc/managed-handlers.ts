@@ -11,7 +11,7 @@ import {
   UpdateKeyResponseSchema,
 } from '@shortlink/proto/managed.ts';
 import type { Key, KeySettings } from '@shortlink/proto/managed.ts';
-import type { DomainService } from '../../services/domains/domains.ts';
+import type { DomainService } from '../../services/links/domains/domains.ts';
 import type { ApiKey } from '../../services/people/api-keys.ts';
 import type { ManagedKeys, ManagedKeySettings } from '../../services/people/managed-keys.ts';
 import type { Owners } from '../../services/people/owners.ts';

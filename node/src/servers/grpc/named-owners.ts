@@ -3,7 +3,7 @@
 // own text by then, so this applies only to clients that may read all links.
 import { defined } from '@shortlink/common/assert.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { isPersonName, literalWarning, mayNamePerson } from '@shortlink/common/owner-names.ts';
+import { isPersonName, literalWarning, mayNamePerson } from '@shortlink/common/people/owner-names.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { Owners, OwnerUse } from '../../services/people/owners.ts';

@@ -3,7 +3,7 @@
 // response carries the request's ID, so responses can be sent in any order. For backpressure, the server stops reading
 // while too many requests or bytes are pending. A periodic sweep fails requests that are past their deadline.
 import type { handleBidiStreamingCall, ServerDuplexStream } from '@grpc/grpc-js';
-import type { AckLevel } from '@shortlink/common/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/data/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { deadlineExceeded } from '../../ports/deadline.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';

@@ -2,7 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test } from 'vitest';
-import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { Link } from '../../core/links/rows/link.ts';
 import type { CreateMany } from '../../services/links/write/create-many.ts';
 import type { CreateOutcome, CreateRequest } from '../../services/links/write/create-request.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';

@@ -15,7 +15,7 @@ import {
 import type { EventSchema } from '@shortlink/proto/rooms.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { RoomEvent, Rooms } from '../../ports/rooms.ts';
-import { EventQueue } from '../../services/rooms/event-queue.ts';
+import { EventQueue } from '../../services/data/rooms/event-queue.ts';
 import { decodeRoomName, encodeRoomName, encodeRoomNames } from '../shared/room-names.ts';
 import { roomsObserver } from '../shared/rooms-observer.ts';
 import { countResponse, publicError } from './call-context.ts';

@@ -3,7 +3,7 @@
 import { create } from '@bufbuild/protobuf';
 import { RowSchema } from '@shortlink/proto/kv.ts';
 import type { Row } from '@shortlink/proto/kv.ts';
-import type { KvRow } from '../../core/statemachine/reads/reads.ts';
+import type { KvRow } from '../../core/statemachine/reads/base/reads.ts';
 
 export function rowMessage({ key, value, createRevision, revision, version }: KvRow): Row {
   return create(RowSchema, {

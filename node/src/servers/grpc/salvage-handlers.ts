@@ -2,7 +2,7 @@
 import { create } from '@bufbuild/protobuf';
 import type { ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import { AdminService as AdminContract, SalvageResponseSchema } from '@shortlink/proto/admin.ts';
-import type { SalvageJobs } from '../../services/admin/salvage-jobs.ts';
+import type { SalvageJobs } from '../../services/admin/cluster/salvage-jobs.ts';
 import type { GrpcContext } from './call-context.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { unary } from './unary.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the gRPC service for counters and time series (series.v1).
 import { create } from '@bufbuild/protobuf';
+import { resolutions } from '@shortlink/common/data/series.ts';
+import type { Resolution } from '@shortlink/common/data/series.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { resolutions } from '@shortlink/common/series.ts';
-import type { Resolution } from '@shortlink/common/series.ts';
 import {
   AddResponseSchema,
   GetSeriesResponseSchema,
@@ -12,7 +12,7 @@ import {
   SetRetentionResponseSchema,
 } from '@shortlink/proto/series.ts';
 import type { Sums } from '../../core/statemachine/rows/series-row.ts';
-import type { SeriesService } from '../../services/series/series.ts';
+import type { SeriesService } from '../../services/data/series/series.ts';
 import type { GrpcContext } from './call-context.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { unary } from './unary.ts';

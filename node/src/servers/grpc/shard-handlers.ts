@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the gRPC calls that list, split and merge shards.
 import { create } from '@bufbuild/protobuf';
-import type { ShardSummary } from '@shortlink/common/shard-listing.ts';
+import type { ShardSummary } from '@shortlink/common/admin/shard-listing.ts';
 import {
   AdminService as AdminContract,
   CancelReshardingResponseSchema,
@@ -9,7 +9,7 @@ import {
   MergeShardsResponseSchema,
   SplitShardResponseSchema,
 } from '@shortlink/proto/admin.ts';
-import type { ReshardingService } from '../../services/admin/resharding.ts';
+import type { ReshardingService } from '../../services/admin/cluster/resharding.ts';
 import type { GrpcContext } from './call-context.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { unary } from './unary.ts';

@@ -7,12 +7,12 @@ import { FollowRequestSchema, FollowResponseSchema } from '@shortlink/proto/stre
 import type { FollowRequest } from '@shortlink/proto/streams.ts';
 import { readWithin } from '../../ports/deadline.ts';
 import type { ReadOptions } from '../../ports/shards.ts';
-import type { StreamPage } from '../../services/streams/stream-page.ts';
-import type { StreamSubscription, StreamTails } from '../../services/streams/stream-tails.ts';
-import { followUpdates, isLast, shouldDeliver } from '../../services/streams/stream-update.ts';
-import type { ReadStart, StreamUpdate } from '../../services/streams/stream-update.ts';
-import type { StreamService } from '../../services/streams/streams.ts';
-import type { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
+import type { StreamPage } from '../../services/data/streams/stream-page.ts';
+import type { StreamSubscription, StreamTails } from '../../services/data/streams/stream-tails.ts';
+import { followUpdates, isLast, shouldDeliver } from '../../services/data/streams/stream-update.ts';
+import type { ReadStart, StreamUpdate } from '../../services/data/streams/stream-update.ts';
+import type { StreamService } from '../../services/data/streams/streams.ts';
+import type { TtlRefresher } from '../../services/data/streams/ttl-refresher.ts';
 import { actorOf } from './authorization.ts';
 import { countResponse, publicError } from './call-context.ts';
 import type { GrpcContext, OpenStream } from './call-context.ts';

@@ -7,10 +7,10 @@ import type { AppendRequest, Message, ReadRequest, Retention, Settings } from '@
 import type { NewMessage } from '../../core/statemachine/rows/stream-batch.ts';
 import type { StreamSettings } from '../../core/statemachine/rows/stream-head.ts';
 import type { Retention as StreamRetention } from '../../core/statemachine/rows/stream-retention.ts';
-import type { NumberedMessage } from '../../services/streams/stream-page.ts';
-import { formatPosition, positionOf } from '../../services/streams/stream-position.ts';
-import type { ReadStart, StreamUpdate } from '../../services/streams/stream-update.ts';
-import type { Append } from '../../services/streams/streams.ts';
+import type { NumberedMessage } from '../../services/data/streams/stream-page.ts';
+import { formatPosition, positionOf } from '../../services/data/streams/stream-position.ts';
+import type { ReadStart, StreamUpdate } from '../../services/data/streams/stream-update.ts';
+import type { Append } from '../../services/data/streams/streams.ts';
 import { contentTypeOf } from '../shared/content-type.ts';
 import { numberOf, textOf, timestampOf } from './values.ts';
 

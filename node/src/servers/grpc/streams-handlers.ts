@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Handles the gRPC calls that write, read and follow streams (streams.v1).
 import { create } from '@bufbuild/protobuf';
-import type { AckLevel } from '@shortlink/common/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/data/ack-level.ts';
 import {
   AppendResponseSchema,
   DeleteMessageResponseSchema,
@@ -17,13 +17,13 @@ import {
   TrimResponseSchema,
 } from '@shortlink/proto/streams.ts';
 import type { AppendRequest, AppendResponse, ProduceRequest, ProduceResponse } from '@shortlink/proto/streams.ts';
+import type { LargeMessages } from '../../services/data/streams/large/large-messages.ts';
+import { written } from '../../services/data/streams/stream-errors.ts';
+import type { StreamTails } from '../../services/data/streams/stream-tails.ts';
+import { readUpdate } from '../../services/data/streams/stream-update.ts';
+import type { StreamChange, StreamService } from '../../services/data/streams/streams.ts';
+import { TtlRefresher } from '../../services/data/streams/ttl-refresher.ts';
 import type { Caller, WriteOptions } from '../../services/shared/dependencies.ts';
-import type { LargeMessages } from '../../services/streams/large/large-messages.ts';
-import { written } from '../../services/streams/stream-errors.ts';
-import type { StreamTails } from '../../services/streams/stream-tails.ts';
-import { readUpdate } from '../../services/streams/stream-update.ts';
-import type { StreamChange, StreamService } from '../../services/streams/streams.ts';
-import { TtlRefresher } from '../../services/streams/ttl-refresher.ts';
 import { countLostAppends } from '../shared/lost-appends.ts';
 import type { GrpcContext } from './call-context.ts';
 import { errorMessage } from './grpc-errors.ts';

@@ -5,9 +5,9 @@ import type { DescMessage, MessageInitShape, MessageShape } from '@bufbuild/prot
 import type { handleUnaryCall } from '@grpc/grpc-js';
 import { Boundary, TopicService } from '@shortlink/proto/topics.ts';
 import type { GroupSchema, Holding, ResetOffsetsRequest, TopicSchema } from '@shortlink/proto/topics.ts';
+import type { ConsumerGroups, GroupStatus, OffsetReset } from '../../services/data/topics/consumer-groups.ts';
+import type { Topic, Topics } from '../../services/data/topics/topics.ts';
 import type { WriteOptions } from '../../services/shared/dependencies.ts';
-import type { ConsumerGroups, GroupStatus, OffsetReset } from '../../services/topics/consumer-groups.ts';
-import type { Topic, Topics } from '../../services/topics/topics.ts';
 import { contentTypeOf } from '../shared/content-type.ts';
 import type { GrpcContext } from './call-context.ts';
 import type { RawHandlers } from './raw-service.ts';

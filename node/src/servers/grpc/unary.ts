@@ -3,7 +3,7 @@
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
 import { Metadata } from '@grpc/grpc-js';
 import type { handleServerStreamingCall, handleUnaryCall, ServerWritableStream } from '@grpc/grpc-js';
-import type { AckLevel } from '@shortlink/common/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/data/ack-level.ts';
 import type { Caller } from '../../services/shared/dependencies.ts';
 import { trackingWrites } from '../../services/shared/request-writes.ts';
 import { withDeadline } from '../shared/deadline.ts';

@@ -2,12 +2,12 @@
 // Converts watch requests and events between gRPC messages and the watch service's types.
 import { create } from '@bufbuild/protobuf';
 import { prefixEnd } from '@shortlink/common/bytes.ts';
-import { attributeBytes } from '@shortlink/common/link-attributes.ts';
+import { attributeBytes } from '@shortlink/common/links/link-attributes.ts';
 import { ChangeSchema, ChangesSchema, MarkSchema, ResetSchema, StreamStateSchema } from '@shortlink/proto/watch.ts';
 import type { AddWatch, Change as ChangeMessage, WatchResponse } from '@shortlink/proto/watch.ts';
-import type { Change } from '../../services/watch/changes.ts';
-import type { Interest } from '../../services/watch/interest.ts';
-import type { WatchEvent } from '../../services/watch/watch.ts';
+import type { Change } from '../../services/data/watch/changes.ts';
+import type { Interest } from '../../services/data/watch/interest.ts';
+import type { WatchEvent } from '../../services/data/watch/watch.ts';
 import { linkMessage } from './link-message.ts';
 import { rowMessage } from './row-message.ts';
 import { timestampOf } from './values.ts';

@@ -5,9 +5,9 @@
 import { unzipSync } from 'node:zlib';
 import type { DescMessage } from '@bufbuild/protobuf';
 import type { ServerInterceptingCallInterface, ServerMethodDefinition } from '@grpc/grpc-js';
-import type { BufferHolder } from '@shortlink/common/buffer-budget.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import type { BufferHolder } from '@shortlink/common/throttling/buffer-budget.ts';
 import { observeFrames } from '@shortlink/proto/message-frames.ts';
 import type { ObservedStream } from '@shortlink/proto/message-frames.ts';
 import type { WaitingCalls } from '@shortlink/proto/waiting-calls.ts';

@@ -2,7 +2,7 @@
 // Issues and revokes signed tokens on the live listener, where cross-origin pages can obtain and renew their cookie.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { callWithin } from '../../ports/deadline.ts';
-import type { EventService } from '../../services/events/events.ts';
+import type { EventService } from '../../services/admin/audit-log/events.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import { missingToken } from '../auth/authorization.ts';
 import type { SignedTokens } from '../auth/principals.ts';

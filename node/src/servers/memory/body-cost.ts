@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Estimates the memory that a body needs before any of its values is built. Size alone is not enough: two bytes of
 // input can become an object of several hundred. The constants are peak sizes in V8, including validated copies.
-import { closingQuote } from '@shortlink/common/json-syntax.ts';
+import { closingQuote } from '@shortlink/common/text/json-syntax.ts';
 
 /** A body is held as bytes, text and parsed values, and as a command, a log entry and rows, on several threads. */
 export const copiesOfRequest = 10;

@@ -4,9 +4,9 @@
 // bytes arrive, and again before they are parsed (`body-cost.ts`). Small requests use their thread's share, and large
 // ones use half of the spare memory of the process, so neither displaces the other. A request that does not fit waits.
 // Data that no reservation covers is limited by `input`, `output` and `http`.
-import { BufferBudget } from '@shortlink/common/buffer-budget.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { BufferBudget } from '@shortlink/common/throttling/buffer-budget.ts';
 import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import type { BufferBudget } from '@shortlink/common/buffer-budget.ts';
+import type { BufferBudget } from '@shortlink/common/throttling/buffer-budget.ts';
 
 /** Charges HTTP responses that have no reservation to a buffer budget, until they have been sent. */
 export class UnsentResponses {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
-import { missRevision, sampleWeight } from '../../services/attention/record/misses.ts';
+import { missRevision, sampleWeight } from '../../services/analytics/attention/record/misses.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { OnMiss, OnVisit } from './responder.ts';
 import type { VisitQueue } from './visit-queue.ts';

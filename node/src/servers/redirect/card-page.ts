@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A link's social card: the Open Graph and Twitter tags from which chat and social apps build their preview. The tags
 // contain only the card's own fields. There is no `og:url`, so apps keep the short URL that they requested.
-import type { LinkCard } from '@shortlink/common/link-attributes.ts';
+import type { LinkCard } from '@shortlink/common/links/link-attributes.ts';
 import { escapeMarkup } from './page-template.ts';
 import type { Page } from './page-template.ts';
 

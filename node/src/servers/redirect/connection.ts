@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves the requests of one connection to the redirect port, and closes it if the client is idle or too slow.
 import type { Socket } from 'node:net';
-import type { BufferBudget } from '@shortlink/common/buffer-budget.ts';
+import type { BufferBudget } from '@shortlink/common/throttling/buffer-budget.ts';
 import type { OnDropped } from '../../telemetry/overload-metrics.ts';
 import { firstRequestGraceMs } from '../shared/late-clients.ts';
 import type { DomainTable } from './domain-table.ts';

@@ -5,13 +5,14 @@
 // is not ready, the result is `pending`. The responder then runs the decision again when that result arrives, and the
 // `Visit` repeats its earlier answers. A step must therefore have no effect of its own.
 import { unescape } from 'node:querystring';
-import { joinCode } from '@shortlink/common/domains.ts';
-import { parseLinkUrl } from '@shortlink/common/link-aliases.ts';
-import type { LinkCard } from '@shortlink/common/link-attributes.ts';
-import { withRequestPath } from '@shortlink/common/url-template.ts';
+import { joinCode } from '@shortlink/common/links/domains.ts';
+import { parseLinkUrl } from '@shortlink/common/links/link-aliases.ts';
+import type { LinkCard } from '@shortlink/common/links/link-attributes.ts';
+import { withRequestPath } from '@shortlink/common/links/url-template.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
-import type { ConditionalLink } from '../../core/statemachine/reads/resolution.ts';
-import type { MissReason } from '../../services/attention/record/misses.ts';
+import type { ConditionalLink } from '../../core/links/reads/resolution.ts';
+import type { MissReason } from '../../services/analytics/attention/record/misses.ts';
+import { isCardRequest } from '../../services/analytics/visitors/visitors.ts';
 import { isCodePath } from '../../services/links/fields/link-codes.ts';
 import { findLink, isAlias, repairedPath } from '../../services/links/visit/find-link.ts';
 import type { Lookups, Match } from '../../services/links/visit/find-link.ts';
@@ -19,7 +20,6 @@ import { acceptsForm } from '../../services/links/visit/link-gate.ts';
 import type { FormOutcome, GateOutcome, GateRedirect } from '../../services/links/visit/link-gate.ts';
 import { isBlockedLink } from '../../services/links/visit/redirect.ts';
 import type { Resolution } from '../../services/links/visit/redirect.ts';
-import { isCardRequest } from '../../services/visitors/visitors.ts';
 import { readyPath } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import { cardPage } from './card-page.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
-import { servedDomains } from '../../services/bans/domain-destinations.ts';
-import { sampleSite as site } from '../../services/domains/site/testing/sample-site.ts';
+import { servedDomains } from '../../services/links/bans/domain-destinations.ts';
+import { sampleSite as site } from '../../services/links/domains/site/testing/sample-site.ts';
 import { browser, startRedirects } from './testing/redirect-fixture.ts';
 
 const branding = { organization: 'First', logo: 'data:image/png;base64,AAAA', contactUrl: 'mailto:a@first.example' };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the domain of a request by its host.
-import { defaultDomain, hostsOf } from '@shortlink/common/domains.ts';
+import { defaultDomain, hostsOf } from '@shortlink/common/links/domains.ts';
 import type { Domain, RetiredHost } from '../../core/cluster/cluster-map.ts';
 
 /** The domain of all retired hosts, which has no links. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What go-link domains (`redirect.goLinkDomains`) serve besides links: a page that offers to create an unknown code,
 // and an OpenSearch description, with which browsers resolve `go wiki` in the address bar.
-import { defaultDomain } from '@shortlink/common/domains.ts';
+import { defaultDomain } from '@shortlink/common/links/domains.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import { isCodePath } from '../../services/links/fields/link-codes.ts';
 import { escapeMarkup } from './page-template.ts';

@@ -2,10 +2,10 @@
 // Slows down the enumeration of codes (`redirect.missesPerMinute`). Each client network has a token bucket, and each
 // request for an unknown code takes a token. While the bucket is empty, requests for existing links are rejected too,
 // because different responses would still reveal which codes exist.
-import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
-import type { TokenBucketOptions } from '@shortlink/common/token-bucket.ts';
-import { clientNetwork } from '../../services/visitors/client-network.ts';
-import type { ClientAddress } from '../../services/visitors/client-network.ts';
+import { RateLimiter } from '@shortlink/common/throttling/rate-limiter.ts';
+import type { TokenBucketOptions } from '@shortlink/common/throttling/token-bucket.ts';
+import { clientNetwork } from '../../services/analytics/visitors/client-network.ts';
+import type { ClientAddress } from '../../services/analytics/visitors/client-network.ts';
 import type { RequestHead } from './visit-queue.ts';
 
 export interface MissLimiterOptions {

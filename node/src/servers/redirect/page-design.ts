@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { DomainSite } from '@shortlink/common/domain-site.ts';
-import { PageTexts } from '../../services/domains/site/page-texts.ts';
-import { isRightToLeft } from '../../services/visitors/language.ts';
+import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
+import { isRightToLeft } from '../../services/analytics/visitors/language.ts';
+import { PageTexts } from '../../services/links/domains/site/page-texts.ts';
 import { PageTemplate } from './page-template.ts';
 import type { Branding, PageLanguage } from './page-template.ts';
 

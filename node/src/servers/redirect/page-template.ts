@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The template of the pages that visitors see. A page is ASCII, has no script, and makes no further request.
 import { hash } from 'node:crypto';
-import type { PageText } from '../../services/domains/site/page-texts.ts';
-import type { TextName } from '../../services/domains/site/page-translations.ts';
+import type { PageText } from '../../services/links/domains/site/page-texts.ts';
+import type { TextName } from '../../services/links/domains/site/page-translations.ts';
 import { accentVariables } from './accent-colors.ts';
 
 /** Empty values are omitted. */

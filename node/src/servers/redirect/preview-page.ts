@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page at `/CODE+`, which shows where a link leads. It shows only destinations that anyone may visit now, and never
 // the title or notes, which are written for colleagues.
-import { splitCode } from '@shortlink/common/domains.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
 import type { Match } from '../../services/links/visit/find-link.ts';
 import { acceptsForm } from '../../services/links/visit/link-gate.ts';
 import type { Resolution } from '../../services/links/visit/redirect.ts';

@@ -7,8 +7,8 @@
 // enforces connection timeouts and publishes metrics.
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
-import type { HostPort } from '@shortlink/common/host-port.ts';
-import type { RedirectStatus } from '@shortlink/common/link-attributes.ts';
+import type { HostPort } from '@shortlink/common/config/host-port.ts';
+import type { RedirectStatus } from '@shortlink/common/links/link-attributes.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Resolver } from '../../services/links/visit/redirect.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';

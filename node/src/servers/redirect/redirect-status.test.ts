@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { redirectStatuses } from '@shortlink/common/link-attributes.ts';
+import { redirectStatuses } from '@shortlink/common/links/link-attributes.ts';
 import { expect, it } from 'vitest';
 import { callOptions, outcomeOf, startRedirects } from './testing/redirect-fixture.ts';
 

@@ -2,9 +2,9 @@
 // Responds to one request. `PendingVisit` runs `decideVisit` until it has an outcome, and performs the lookups that the
 // decision asks for. `render` then counts the outcome, and turns it into a response.
 import type { Socket } from 'node:net';
-import { isRedirectStatus, uncachedOptionOf } from '@shortlink/common/link-attributes.ts';
-import type { MissReason } from '../../services/attention/record/misses.ts';
-import { fallbackRevision } from '../../services/click-storage/click-series.ts';
+import { isRedirectStatus, uncachedOptionOf } from '@shortlink/common/links/link-attributes.ts';
+import type { MissReason } from '../../services/analytics/attention/record/misses.ts';
+import { fallbackRevision } from '../../services/analytics/click-storage/click-series.ts';
 import type { GateOutcome, LinkGate } from '../../services/links/visit/link-gate.ts';
 import type { Resolution } from '../../services/links/visit/redirect.ts';
 import type { CodeBatcher } from './code-batcher.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the redirects (`redirect.status`, `redirect.maxAgeSeconds`) and error pages that are sent to visitors.
-import { uncached } from '@shortlink/common/cache-control.ts';
-import type { RedirectStatus } from '@shortlink/common/link-attributes.ts';
+import { uncached } from '@shortlink/common/links/cache-control.ts';
+import type { RedirectStatus } from '@shortlink/common/links/link-attributes.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { encodeSpaces } from '../../services/links/fields/allowed-urls.ts';
 import { preflightMaxAgeSeconds } from '../shared/cors.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders a visitor page with settings that have not been saved, for the preview in the console.
-import type { DomainSite } from '@shortlink/common/domain-site.ts';
-import { checkColor } from '../../services/domains/site/check-site.ts';
-import type { TextName } from '../../services/domains/site/page-translations.ts';
+import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
+import { checkColor } from '../../services/links/domains/site/check-site.ts';
+import type { TextName } from '../../services/links/domains/site/page-translations.ts';
 import { GoLinks } from './go-link-pages.ts';
 import { PageDesign } from './page-design.ts';
 import type { DesignOptions } from './page-design.ts';

@@ -2,7 +2,7 @@
 // @module-tag integration
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ruleIdOf } from '../../services/click-storage/combinations.ts';
+import { ruleIdOf } from '../../services/analytics/click-storage/combinations.ts';
 import { newVisitMemory, VisitQueue } from './visit-queue.ts';
 import type { Visit } from './visit-queue.ts';
 

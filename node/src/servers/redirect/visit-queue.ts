@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Carries visits from a redirect thread to the clicks thread through a ring buffer in shared memory. The redirect thread
 // only copies bytes: it never parses a header, allocates or waits. If the ring is full, the visit is not counted.
-import type { LinkIdentity } from '../../core/statemachine/reads/resolution.ts';
-import { ruleIdOf } from '../../services/click-storage/combinations.ts';
+import type { LinkIdentity } from '../../core/links/reads/resolution.ts';
+import { ruleIdOf } from '../../services/analytics/click-storage/combinations.ts';
 import { seriesRevision } from '../../services/shared/link-series.ts';
 
 /** The position of a request head within the bytes that its connection received. */

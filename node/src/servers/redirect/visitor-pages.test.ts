@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { hash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { parseTexts } from '../../services/domains/site/page-texts.ts';
+import { parseTexts } from '../../services/links/domains/site/page-texts.ts';
 import { escapeMarkup } from './page-template.ts';
 import { browser, callOptions, startRedirects } from './testing/redirect-fixture.ts';
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pages that browsers get instead of a redirect, in the visitor's language. They contain nothing from the
 // request, and only the card from the link.
-import type { DomainSite } from '@shortlink/common/domain-site.ts';
-import type { LinkCard } from '@shortlink/common/link-attributes.ts';
+import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
+import type { LinkCard } from '@shortlink/common/links/link-attributes.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
-import type { TextName } from '../../services/domains/site/page-translations.ts';
-import { bestLanguage } from '../../services/visitors/language.ts';
+import { bestLanguage } from '../../services/analytics/visitors/language.ts';
+import type { TextName } from '../../services/links/domains/site/page-translations.ts';
 import { cardTags } from './card-page.ts';
 import type { FormName } from './form-pages.ts';
 import { PageDesign } from './page-design.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Combines the commands of caches, transactions and connections, and describes them for `COMMAND`.
 import type { ByteString } from '../../ports/cache-peers.ts';
-import type { CacheCommandSpec } from '../../services/caches/commands/command.ts';
-import { cacheCommands } from '../../services/caches/commands/table.ts';
+import type { CacheCommandSpec } from '../../services/data/caches/commands/command.ts';
+import { cacheCommands } from '../../services/data/caches/commands/table.ts';
 import { unknownSubcommand } from './connection-commands.ts';
 import type { Reply } from './reply.ts';
 import type { RespCommand, RespCommands } from './resp-command.ts';

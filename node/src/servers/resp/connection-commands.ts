@@ -2,8 +2,8 @@
 // The commands that set up a connection or describe the server.
 import { write } from '@shortlink/api/permissions.ts';
 import type { ByteString } from '../../ports/cache-peers.ts';
-import { ok, wrongArity } from '../../services/caches/commands/command.ts';
-import { isFlushMode } from '../../services/caches/commands/key-commands.ts';
+import { ok, wrongArity } from '../../services/data/caches/commands/command.ts';
+import { isFlushMode } from '../../services/data/caches/commands/key-commands.ts';
 import { version } from '../../telemetry/version.ts';
 import type { Reply } from './reply.ts';
 import type { RespCaches, RespCommands, RespSession } from './resp-command.ts';

@@ -4,11 +4,11 @@
 // A command on a cache that this node owns is executed synchronously. Otherwise, consecutive cache commands of a
 // pipeline are forwarded to the cache's owner as one batch, and the connection waits for the batch to finish. A
 // transaction is one atomic batch.
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ByteString, CacheArgs } from '../../ports/cache-peers.ts';
-import { hasArity, ok, tooLargeCode, wrongArity } from '../../services/caches/commands/command.ts';
-import { sizeOf } from '../../services/caches/commands/table.ts';
+import { hasArity, ok, tooLargeCode, wrongArity } from '../../services/data/caches/commands/command.ts';
+import { sizeOf } from '../../services/data/caches/commands/table.ts';
 import { unknownCommand } from './command-table.ts';
 import type { CommandTable, TableEntry } from './command-table.ts';
 import { noAuthentication } from './connection-commands.ts';

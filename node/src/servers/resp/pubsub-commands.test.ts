@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { BufferBudget } from '@shortlink/common/buffer-budget.ts';
+import { BufferBudget } from '@shortlink/common/throttling/buffer-budget.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { RespClient } from '../../../../e2e/harness/resp-client.ts';
-import { localRooms } from '../../services/rooms/testing/local-rooms.ts';
+import { localRooms } from '../../services/data/rooms/testing/local-rooms.ts';
 import { newAuthenticator } from '../auth/authenticator.ts';
 import { apiToken, pageEntry, pageToken, testTokens } from '../testing/api-fixture.ts';
 import { manualRechecks } from '../testing/manual-rechecks.ts';

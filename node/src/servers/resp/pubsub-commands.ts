@@ -4,7 +4,7 @@
 // messages, so the connection is closed if a subscription is interrupted, as Redis does with a subscriber that falls
 // behind. Client libraries then subscribe again.
 import type { RoomEvent, Rooms, SubscribeRequest } from '../../ports/rooms.ts';
-import { wrongArity } from '../../services/caches/commands/command.ts';
+import { wrongArity } from '../../services/data/caches/commands/command.ts';
 import { roomPermission, subscriptionPermissions } from '../auth/room-permissions.ts';
 import { unknownSubcommand } from './connection-commands.ts';
 import type { Reply } from './reply.ts';

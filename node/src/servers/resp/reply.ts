@@ -3,7 +3,7 @@
 import { keyText } from '@shortlink/api/permissions.ts';
 import type { ErrorKind, ServiceError } from '@shortlink/common/errors.ts';
 import type { ByteString } from '../../ports/cache-peers.ts';
-import { tooLargeCode } from '../../services/caches/commands/command.ts';
+import { tooLargeCode } from '../../services/data/caches/commands/command.ts';
 
 export type Protocol = 2 | 3;
 

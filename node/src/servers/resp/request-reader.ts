@@ -3,7 +3,7 @@
 // not depend on how the bytes are fragmented. A command beyond the size limit is skipped without being buffered, so the
 // client gets an error and keeps its connection.
 import type { ByteString } from '../../ports/cache-peers.ts';
-import { itemOverheadBytes } from '../../services/caches/commands/table.ts';
+import { itemOverheadBytes } from '../../services/data/caches/commands/table.ts';
 
 /**
  * Matches one argument of an inline command: unquoted text, optionally followed by one quoted part that must end the

@@ -4,7 +4,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Permission } from '@shortlink/api/permissions.ts';
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { ByteString } from '../../ports/cache-peers.ts';
 import type { OnDropped } from '../../telemetry/overload-metrics.ts';

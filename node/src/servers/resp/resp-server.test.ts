@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { BufferBudget } from '@shortlink/common/buffer-budget.ts';
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { BufferBudget } from '@shortlink/common/throttling/buffer-budget.ts';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RespClient } from '../../../../e2e/harness/resp-client.ts';
 import type { CacheBatch } from '../../ports/cache-peers.ts';
-import { memoryCaches } from '../../services/caches/testing/memory-caches.ts';
+import { memoryCaches } from '../../services/data/caches/testing/memory-caches.ts';
 import { newAuthenticator, recheckMs } from '../auth/authenticator.ts';
 import type { Authenticator } from '../auth/authenticator.ts';
 import type { TokenEntry } from '../auth/credentials.ts';

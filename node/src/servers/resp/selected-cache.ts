@@ -3,7 +3,7 @@
 import { read, write } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import type { CacheArgs } from '../../ports/cache-peers.ts';
-import type { CacheCommandSpec } from '../../services/caches/commands/command.ts';
+import type { CacheCommandSpec } from '../../services/data/caches/commands/command.ts';
 import type { RespCaches } from './resp-command.ts';
 
 export function findCache(caches: RespCaches, selected: number | string): string | undefined {

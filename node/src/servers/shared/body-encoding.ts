@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Interprets the `Content-Encoding` and the charset of request bodies.
 import { MIMEType } from 'node:util';
-import { decodeTextStrictly } from '@shortlink/common/decode-text.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { decodeTextStrictly } from '@shortlink/common/text/decode-text.ts';
 
 /** Returns the message for a 415 response if the body is encoded, for example with gzip. */
 export function contentEncodingProblem(header: string | undefined): string | undefined {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Normalizes and classifies the content types of streams.
 import { MIMEType } from 'node:util';
+import { isJson } from '@shortlink/common/data/json-type.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isJson } from '@shortlink/common/json-type.ts';
 
 /** Returns the content type in the form that streams store. UTF-8 is the default charset and is omitted. */
 export function contentTypeOf(header: string | undefined): string | undefined {

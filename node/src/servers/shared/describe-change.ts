@@ -2,9 +2,9 @@
 // Describes the changes that both HTTP and gRPC can make, for the audit log.
 import { hash } from 'node:crypto';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import type { DomainSite } from '@shortlink/common/domain-site.ts';
-import type { EventDetails } from '@shortlink/common/events.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
+import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
+import { userPrefix } from '@shortlink/common/people/user-ids.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import { apiKeyPrefix } from '../../services/people/api-keys.ts';
 import type { ApiKey } from '../../services/people/api-keys.ts';

@@ -2,11 +2,11 @@
 import type { Json } from '@shortlink/api/operation.ts';
 import type { auditEvent } from '@shortlink/api/resources/events.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import { isLinkEvent } from '@shortlink/common/events.ts';
-import type { EventDetails } from '@shortlink/common/events.ts';
-import { destinationsOf } from '@shortlink/common/link-destinations.ts';
+import { isLinkEvent } from '@shortlink/common/admin/audit-events.ts';
+import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
+import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
-import { splitCredential } from '../../services/events/session-credential.ts';
+import { splitCredential } from '../../services/admin/audit-log/session-credential.ts';
 
 export function eventJson(event: AuditEvent): Json<typeof auditEvent> {
   const {

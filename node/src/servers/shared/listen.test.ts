@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { dualStackHost } from '@shortlink/common/host-port.ts';
+import { dualStackHost } from '@shortlink/common/config/host-port.ts';
 import { expect, it } from 'vitest';
 import { boundAddress, checkFree, listen, ListenError } from './listen.ts';
 

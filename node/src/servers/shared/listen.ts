@@ -3,8 +3,8 @@
 import { createServer, isIP } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { assert } from '@shortlink/common/assert.ts';
-import { formatHostPort, isLoopback } from '@shortlink/common/host-port.ts';
-import type { HostPort } from '@shortlink/common/host-port.ts';
+import { formatHostPort, isLoopback } from '@shortlink/common/config/host-port.ts';
+import type { HostPort } from '@shortlink/common/config/host-port.ts';
 
 /** The number of connections that the kernel queues until a server accepts them. */
 export const backlog = 1024;

@@ -4,7 +4,7 @@
 // other threads in shared memory. These ports may be public, so unlike `/readyz`, the response does not say what the
 // node is waiting for.
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { uncached } from '@shortlink/common/cache-control.ts';
+import { uncached } from '@shortlink/common/links/cache-control.ts';
 import { endResponse } from './end-response.ts';
 import { requestTarget } from './request-target.ts';
 

@@ -2,7 +2,7 @@
 // Counts failed requests, and logs those that were slow or failed on the server's side. A line never contains a path,
 // a query, a body or an address, because those can hold credentials, destinations and personal data.
 import { randomUUID } from 'node:crypto';
-import { shorten } from '@shortlink/common/shorten.ts';
+import { shorten } from '@shortlink/common/text/truncate.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 

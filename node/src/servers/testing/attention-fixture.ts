@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // An API and a redirect server on the same fake cluster, with the pipeline that records misses between them.
 import { connect } from '@shortlink/client';
+import type { AttentionView } from '@shortlink/common/analytics/attention.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import type { AttentionView } from '@shortlink/common/attention.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished } from 'vitest';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
-import { AttentionService } from '../../services/attention/attention.ts';
-import type { AttentionContext } from '../../services/attention/context.ts';
-import { MissRecorder } from '../../services/attention/record/miss-recorder.ts';
-import { missKindOf } from '../../services/attention/record/misses.ts';
-import { newClickReader } from '../../services/clicks/query/click-reader.ts';
+import { AttentionService } from '../../services/analytics/attention/attention.ts';
+import type { AttentionContext } from '../../services/analytics/attention/context.ts';
+import { MissRecorder } from '../../services/analytics/attention/record/miss-recorder.ts';
+import { missKindOf } from '../../services/analytics/attention/record/misses.ts';
+import { newClickReader } from '../../services/analytics/clicks/query/click-reader.ts';
+import { VisitorClassifier } from '../../services/analytics/visitors/visitors.ts';
 import { LinkGate } from '../../services/links/visit/link-gate.ts';
 import { newRedirectService } from '../../services/links/visit/redirect.ts';
 import { fakeDependencies } from '../../services/testing/fake-shards.ts';
-import { VisitorClassifier } from '../../services/visitors/visitors.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { captureMisses } from '../redirect/capture-visits.ts';
 import { RedirectServer } from '../redirect/redirect-server.ts';

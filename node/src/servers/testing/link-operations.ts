@@ -6,7 +6,7 @@ import { Metadata, status } from '@grpc/grpc-js';
 import type { Client, StatusObject } from '@grpc/grpc-js';
 import { connect, ShortlinkError } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
-import { teamHeader } from '@shortlink/common/team-names.ts';
+import { teamHeader } from '@shortlink/common/people/team-names.ts';
 import { ChangeService } from '@shortlink/proto/changes.ts';
 import { LinkAdminService, LinksService } from '@shortlink/proto/links.ts';
 import { WatchService } from '@shortlink/proto/watch.ts';

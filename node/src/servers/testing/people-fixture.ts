@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { apiMethods } from '@shortlink/client/api-client.ts';
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { errorOf, ShortlinkError } from '@shortlink/client/errors.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { onTestFinished } from 'vitest';
 import type { Claims } from '../../ports/identity-provider.ts';
 import { migrateKeys } from '../../services/people/key-migration.ts';

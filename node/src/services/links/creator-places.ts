@@ -7,9 +7,9 @@ import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { hasTimeIndex } from '../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
-import type { ReadOp, ReadResult } from '../../core/statemachine/reads/reads.ts';
+import type { Link } from '../../core/links/rows/link.ts';
+import type { ReadOp, ReadResult } from '../../core/statemachine/reads/base/reads.ts';
 import { creationPosition, getUint64, setUint64 } from '../../core/statemachine/rows/keys.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
 
 export interface CreatorPage {
   readonly links: readonly Link[];

@@ -2,7 +2,7 @@
 // Looks up the links that have an external ID.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { attributeProblem } from '@shortlink/common/link-attributes.ts';
+import { attributeProblem } from '@shortlink/common/links/link-attributes.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { unscannedError } from './external-ids/id-claims.ts';

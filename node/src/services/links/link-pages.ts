@@ -2,7 +2,7 @@
 import { compareBytes, emptyBytes } from '@shortlink/common/bytes.ts';
 import { hasTimeIndex } from '../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { Link } from '../../core/links/rows/link.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { creatorPageOf, creatorRead, placeOfLink, positionOfLink } from './creator-places.ts';

@@ -2,7 +2,7 @@
 import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { CreateLinks } from '../../core/statemachine/commands/links/create-links.ts';
+import type { CreateLinks } from '../../core/links/commands/create-links.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
 import { ownHostSet } from './fields/allowed-urls.ts';

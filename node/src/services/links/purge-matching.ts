@@ -3,12 +3,12 @@
 // lacks links, the owner's links and trash are read instead, which is slower but works in a cluster of any size.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { linkStatuses } from '@shortlink/common/link-status.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
+import { linkStatuses } from '@shortlink/common/links/link-status.ts';
+import type { Link } from '../../core/links/rows/link.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { LinkFilter } from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { UnfinishedPurge } from '../events/link-events.ts';
+import { UnfinishedPurge } from '../admin/audit-log/link-events.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { asServiceError } from '../shared/result-errors.ts';

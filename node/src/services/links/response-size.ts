@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Estimates the size of links in gRPC responses, to limit the size of pages.
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { attributeBytes } from '@shortlink/common/link-attributes.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
+import { attributeBytes } from '@shortlink/common/links/link-attributes.ts';
+import type { Link } from '../../core/links/rows/link.ts';
 
 /**
  * The maximum size of the links in a gRPC page. Clients accept 4 MiB by default, which must also hold the page token.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, lists, expires and revokes API keys. Each key is one replicated record, changed by compare-and-set.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isPersonName, mayNamePerson } from '@shortlink/common/owner-names.ts';
-import { roles } from '@shortlink/common/roles.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import { isPersonName, mayNamePerson } from '@shortlink/common/people/owner-names.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import { retentionNowMs } from '../../core/cluster/retention-hold.ts';
 import { callWithin, shortened } from '../../ports/deadline.ts';

@@ -2,8 +2,8 @@
 // Records whom the identity provider has deactivated, by the provider's own ID for the person. Sign-ins and credentials
 // are checked against these records, so a deactivation is one write, and holds whether or not the user exists yet.
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
+import { bareIssuer } from '@shortlink/common/people/user-ids.ts';
 import { hasFields, isCount, isFlag, isOptional } from '@shortlink/common/shape.ts';
-import { bareIssuer } from '@shortlink/common/user-ids.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { allRecords } from '../records/all-records.ts';
 import { jsonRecords } from '../records/json-records.ts';

@@ -2,7 +2,7 @@
 // Decides what belongs to a person (ADR 0074). A directory is a snapshot of people and service keys: all of them, or those
 // at some addresses. Every operation on a person acts on the result of `belongingsOf`, so no two can disagree.
 // The functions throw ServiceError. docs/spec/people.md specifies the rules.
-import { creatorIdOf } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { isUnrevoked } from './api-keys.ts';
 import type { ApiKey, ApiKeys } from './api-keys.ts';

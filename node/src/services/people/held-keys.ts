@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keys that an administrator has created for a person, who is their holder. The functions throw ServiceError.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { parseOwner } from '@shortlink/common/owner-names.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { parseOwner } from '@shortlink/common/people/owner-names.ts';
+import { userPrefix } from '@shortlink/common/people/user-ids.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
-import type { BanService } from '../bans/bans.ts';
-import { bannedValues } from '../links/write/brand-rules.ts';
+import type { BanService } from '../links/bans/bans.ts';
+import { bannedValues } from '../links/write/restrictions.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { apiKeyPrefix, isUnrevoked, principalIdOf } from './api-keys.ts';

@@ -3,18 +3,18 @@
 // throw ServiceError.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { creatorIdOf, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, normalAddress, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
-import type { BanService } from '../bans/bans.ts';
-import type { DomainService } from '../domains/domains.ts';
+import { WebhookRecords } from '../admin/webhooks/webhook-records.ts';
+import { findReports, reportStore } from '../analytics/shared-reports/storage/report-records.ts';
+import type { StoredReport } from '../analytics/shared-reports/storage/report-records.ts';
+import type { BanService } from '../links/bans/bans.ts';
+import type { DomainService } from '../links/domains/domains.ts';
 import { isCreatorId } from '../links/fields/link-fields.ts';
 import type { LinksService } from '../links/links.ts';
-import { bannedValues } from '../links/write/brand-rules.ts';
-import { findReports, reportStore } from '../shared-reports/storage/report-records.ts';
-import type { StoredReport } from '../shared-reports/storage/report-records.ts';
+import { bannedValues } from '../links/write/restrictions.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { WebhookRecords } from '../webhooks/webhook-records.ts';
 import { creatorIdIn, isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { directoryAt } from './directory.ts';

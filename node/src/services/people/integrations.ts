@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what a user has set up that outlasts disabling or deleting them.
 import type { CallOptions } from '../../ports/shards.ts';
-import type { SharedReports } from '../shared-reports/shared-reports.ts';
-import type { StoredReport } from '../shared-reports/storage/report-records.ts';
-import type { Webhooks, WebhookStatus } from '../webhooks/webhooks.ts';
+import type { Webhooks, WebhookStatus } from '../admin/webhooks/webhooks.ts';
+import type { SharedReports } from '../analytics/shared-reports/shared-reports.ts';
+import type { StoredReport } from '../analytics/shared-reports/storage/report-records.ts';
 import { principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { wholeDirectory } from './directory.ts';

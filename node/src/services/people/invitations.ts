@@ -7,9 +7,9 @@
 // response is lost, only the browser that chose the key can repeat the request.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { invitationIn } from '@shortlink/common/invitation-url.ts';
-import type { Role } from '@shortlink/common/roles.ts';
-import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { invitationIn } from '@shortlink/common/people/invitation-url.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';

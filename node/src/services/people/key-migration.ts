@@ -3,8 +3,8 @@
 // no state and writes only formats that every supported release reads. Each step recognizes its own result, so it can be
 // repeated after a crash, after a restore and on several nodes at once. The functions throw ServiceError.
 import { newestLevel } from '@shortlink/common/levels.ts';
-import { parseOwner } from '@shortlink/common/owner-names.ts';
-import { roles } from '@shortlink/common/roles.ts';
+import { parseOwner } from '@shortlink/common/people/owner-names.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import { linearizable } from '../shared/dependencies.ts';

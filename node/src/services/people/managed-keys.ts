@@ -3,9 +3,9 @@
 // the managed keys for which it has no resource, and sees only the resources of its own Kubernetes cluster.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { mayNamePerson } from '@shortlink/common/owner-names.ts';
-import { roles } from '@shortlink/common/roles.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import { mayNamePerson } from '@shortlink/common/people/owner-names.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { regionOf } from '../../core/cluster/regions.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { readMap } from '../shared/call-admin.ts';

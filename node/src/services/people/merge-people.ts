@@ -4,7 +4,7 @@
 // merge has no other state, so repeating it continues it. The functions throw ServiceError.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { isCreatorId } from '../links/fields/link-fields.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';

@@ -2,9 +2,9 @@
 // Matches text that a person has typed to the people, teams and API keys that they can see. Any text is a valid creator ID,
 // and programs rely on that, so a name that matches nobody yields a description of the problem, not an error. A creator ID
 // that already owns links is never replaced.
-import { personPrefix } from '@shortlink/common/owner-names.ts';
-import { teamPrefix } from '@shortlink/common/team-names.ts';
-import { creatorIdOf } from '@shortlink/common/user-ids.ts';
+import { personPrefix } from '@shortlink/common/people/owner-names.ts';
+import { teamPrefix } from '@shortlink/common/people/team-names.ts';
+import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { ApiKey } from './api-keys.ts';
 import type { Owners, ResolveOptions } from './owners.ts';
 import type { Team } from './teams.ts';

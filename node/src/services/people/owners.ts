@@ -2,10 +2,10 @@
 // Resolves the text that names an owner, once, when a request arrives. A name that selects one person becomes that person's
 // owner ID. A name that should select someone, and does not, fails the request, unless stored data already has that text.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isPersonName, literalWarning, parseOwner, personPrefix } from '@shortlink/common/owner-names.ts';
-import type { OwnerName } from '@shortlink/common/owner-names.ts';
-import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
-import { creatorIdOf, userIdOf } from '@shortlink/common/user-ids.ts';
+import { isPersonName, literalWarning, parseOwner, personPrefix } from '@shortlink/common/people/owner-names.ts';
+import type { OwnerName } from '@shortlink/common/people/owner-names.ts';
+import { creatorIdOf, userIdOf } from '@shortlink/common/people/user-ids.ts';
+import { RateLimiter } from '@shortlink/common/throttling/rate-limiter.ts';
 import { shortened } from '../../ports/deadline.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { Viewer, WriteOptions } from '../shared/dependencies.ts';

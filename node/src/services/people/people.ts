@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds people by ID and by address, and derives the IDs of the people who successively begin at an address (ADR 0074).
 // The functions throw ServiceError.
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import type { ApiKey } from './api-keys.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a person's profile from the provider's claims, and applies `oidc.emailDomains`.
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
-import { googleIssuer } from '@shortlink/common/user-ids.ts';
+import { googleIssuer } from '@shortlink/common/people/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { Claims, VerifiedIdentity } from '../../ports/identity-provider.ts';
 import { foldedAscii, isInDomains } from './user-policy.ts';

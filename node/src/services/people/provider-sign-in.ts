@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns a profile from the identity provider into a user and a session.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { inheritReports, vacateId } from './held-keys.ts';

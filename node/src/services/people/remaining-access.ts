@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what a person can still do after an operation has withdrawn some of their access. Every such operation reports
 // this result, which is computed from the stored state and so also covers probable duplicates.
-import { includesRole } from '@shortlink/common/included-roles.ts';
-import type { Role } from '@shortlink/common/roles.ts';
-import { teamNameOf } from '@shortlink/common/team-names.ts';
-import { creatorIdOf } from '@shortlink/common/user-ids.ts';
+import { includesRole } from '@shortlink/common/people/included-roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { teamNameOf } from '@shortlink/common/people/team-names.ts';
+import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, isEnabled } from './directory.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Limits a key to what two roles both allow.
-import { includesRole } from '@shortlink/common/included-roles.ts';
-import { roles } from '@shortlink/common/roles.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import { includesRole } from '@shortlink/common/people/included-roles.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 
 /** Returns the highest role that both include. Without one, they still share `readOwnGrant`. */
 export function commonRole(a: Role, b: Role): Role | undefined {

@@ -3,7 +3,7 @@
 // static token or user that signed in, and is valid only as long as that parent is valid.
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
 import { largeJumpMs } from '../../core/cluster/retention-hold.ts';
-import type { EventService } from '../events/events.ts';
+import type { EventService } from '../admin/audit-log/events.ts';
 import { allRecords } from '../records/all-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';

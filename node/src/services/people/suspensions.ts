@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a person or their key has access now, and if not, says why and what restores it.
-import { teamNameOf } from '@shortlink/common/team-names.ts';
-import { creatorIdOf } from '@shortlink/common/user-ids.ts';
+import { teamNameOf } from '@shortlink/common/people/team-names.ts';
+import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { ApiKey } from './api-keys.ts';
 import type { PeopleStores } from './directory.ts';
 import { bindKey } from './key-migration.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores teams. A team owns the links with the creator ID `team:NAME`, and its record only says who may act for it.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { teamEntriesMax, teamNameOf } from '@shortlink/common/people/team-names.ts';
 import { hasFields, isListOf, isText } from '@shortlink/common/shape.ts';
-import { teamEntriesMax, teamNameOf } from '@shortlink/common/team-names.ts';
 import { anonymousCreatorId, checkCreatorId } from '../links/fields/link-fields.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';

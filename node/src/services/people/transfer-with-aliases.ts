@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers a link together with its aliases, which the former owner could otherwise point elsewhere. Aliases are on
 // other shards, so each moves separately, and a failure becomes a warning.
-import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { aliasUrl, isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import { linkStatuses } from '@shortlink/common/link-status.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
+import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import { aliasUrl, isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
+import { linkStatuses } from '@shortlink/common/links/link-status.ts';
+import type { Link } from '../../core/links/rows/link.ts';
 import type { FoundAliases } from '../links/aliases/affected-aliases.ts';
 import type { LinksService } from '../links/links.ts';
+import type { SearchOptions, SearchService } from '../links/search/search.ts';
 import type { TransferOptions } from '../links/write/transfer-link.ts';
-import type { SearchOptions, SearchService } from '../search/search.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 
 interface Services {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Role } from '@shortlink/common/roles.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
-import { missingFrom } from '../events/event-details.ts';
-import type { EventService } from '../events/events.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { userPrefix } from '@shortlink/common/people/user-ids.ts';
+import { missingFrom } from '../admin/audit-log/event-details.ts';
+import type { EventService } from '../admin/audit-log/events.ts';
 import type { StoredUser } from './user-record.ts';
 
 type UserState = StoredUser & { readonly isDeactivated: boolean };

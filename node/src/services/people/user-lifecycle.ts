@@ -3,7 +3,7 @@
 // its user, so one write ends their access. The credentials are also revoked, and again before the user is readmitted, so
 // that none of them returns. All functions throw ServiceError.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userPrefix } from '@shortlink/common/user-ids.ts';
+import { userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { principalIdOf } from './api-keys.ts';

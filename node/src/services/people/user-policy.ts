@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides a person's role from their groups, and when their keys are suspended.
-import { roles } from '@shortlink/common/roles.ts';
-import type { Role } from '@shortlink/common/roles.ts';
-import { bareIssuer } from '@shortlink/common/user-ids.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { bareIssuer } from '@shortlink/common/people/user-ids.ts';
 
 /** A person as the identity provider describes them. Only the issuer and the subject identify them. */
 export interface Profile {

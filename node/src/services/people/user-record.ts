@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The stored form of a user. docs/spec/people.md says which fields are valid in which state.
-import { roles } from '@shortlink/common/roles.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { creatorIdOf, emailAddress, normalAddress, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
-import { creatorIdOf, emailAddress, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import type { Profile } from './user-policy.ts';
 
 /** A single-use URL. See invitations.ts. */

@@ -3,10 +3,10 @@
 // node's options. An invited user has a stored role instead. A deleted or merged user leaves a tombstone.
 // A lookup by ID follows it to the user who absorbed it, and lists omit it.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Role } from '@shortlink/common/roles.ts';
-import { bareIssuer } from '@shortlink/common/user-ids.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { bareIssuer } from '@shortlink/common/people/user-ids.ts';
 import { callWithin, shortened } from '../../ports/deadline.ts';
-import type { EventService } from '../events/events.ts';
+import type { EventService } from '../admin/audit-log/events.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import type { StoredRecord } from '../records/records.ts';

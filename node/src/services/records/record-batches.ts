@@ -2,7 +2,7 @@
 // Reads and writes many records of one kind, with few requests to each shard.
 import { defined } from '@shortlink/common/assert.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
-import type { ReadOp, RecordEntry } from '../../core/statemachine/reads/reads.ts';
+import type { ReadOp, RecordEntry } from '../../core/statemachine/reads/base/reads.ts';
 import { recordIdOf, recordRoutingKey, recordSuffix } from '../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../core/statemachine/rows/record-row.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';

@@ -2,13 +2,13 @@
 // Stores typed internal records, such as API keys, in the shards. They are replicated and backed up like links.
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
+import { topicLimits } from '@shortlink/common/data/topic-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { topicLimits } from '@shortlink/common/topic-limits.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
 import { commandProblem } from '../../core/statemachine/commands/table.ts';
-import type { ReadOp, ReadResultOf, RecordEntry } from '../../core/statemachine/reads/reads.ts';
+import type { ReadOp, ReadResultOf, RecordEntry } from '../../core/statemachine/reads/base/reads.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import {
   recordKeyProblem,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test, vi } from 'vitest';
-import { EventService } from '../events/events.ts';
-import { newImportExportService } from '../import-export/import-export.ts';
+import { EventService } from '../admin/audit-log/events.ts';
+import { newImportExportService } from '../links/import-export/import-export.ts';
 import { fakeDependencies, FakeShards } from '../testing/fake-shards.ts';
 
 const options = { deadlineMs: Infinity };

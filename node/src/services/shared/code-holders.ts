@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads which link holds each of several codes, including links that were deleted or have expired.
 import { defined } from '@shortlink/common/assert.ts';
-import type { ReadOpOf, ReadResult } from '../../core/statemachine/reads/reads.ts';
-import { isRemoval } from '../../core/statemachine/rows/link-history.ts';
-import type { LinkVersion } from '../../core/statemachine/rows/link-history.ts';
-import type { DeadReason, Link } from '../../core/statemachine/rows/link.ts';
+import { isRemoval } from '../../core/links/rows/link-history.ts';
+import type { LinkVersion } from '../../core/links/rows/link-history.ts';
+import type { DeadReason, Link } from '../../core/links/rows/link.ts';
+import type { ReadOpOf, ReadResult } from '../../core/statemachine/reads/base/reads.ts';
 import type { CallOptions, ReadOptions, Shards } from '../../ports/shards.ts';
 import type { ServiceDependencies } from './dependencies.ts';
 import { currentMap, shardOfCode } from './find-shard.ts';

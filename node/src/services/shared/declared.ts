@@ -2,13 +2,13 @@
 // Rejects the edits that the Kubernetes operator would revert, and names what to change instead. Nothing is rejected
 // unless an operator runs this node, so data that is restored elsewhere stays editable. Blocking, deleting, revoking and
 // transferring are never rejected, because the operator does not undo them.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { declaredLinkFields } from '@shortlink/common/admin/managed-resources.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { declaredLinkFields } from '@shortlink/common/managed.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { regionOf } from '../../core/cluster/regions.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { Link } from '../../core/links/rows/link.ts';
 import { readMap } from './call-admin.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from './dependencies.ts';
 

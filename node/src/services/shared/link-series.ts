@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names the series that counts the clicks of a link.
 import type { Revision } from '@shortlink/common/ids.ts';
-import type { Link } from '../../core/statemachine/rows/link.ts';
+import type { Link } from '../../core/links/rows/link.ts';
 import { internalSeries, internalSeriesParts } from '../../core/statemachine/rows/series-row.ts';
 
 export type SeriesLink = Pick<Link, 'code' | 'createRevision' | 'resetRevision'>;

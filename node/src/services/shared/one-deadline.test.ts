@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
-import { newChangeService } from '../changes/changes.ts';
-import { rangePage } from '../kv/kv-range.ts';
+import { WebhookRecords } from '../admin/webhooks/webhook-records.ts';
+import { rangePage } from '../data/kv/kv-range.ts';
+import { newStreamService } from '../data/streams/streams.ts';
+import { newChangeService } from '../data/transactions/transactions.ts';
 import { listAcrossShards } from '../links/link-pages.ts';
 import { newLinksService } from '../links/links.ts';
+import { Presets } from '../links/presets/presets.ts';
 import { Teams } from '../people/teams.ts';
-import { Presets } from '../presets/presets.ts';
-import { newStreamService } from '../streams/streams.ts';
 import { FakeShards, fakeDependencies } from '../testing/fake-shards.ts';
-import { WebhookRecords } from '../webhooks/webhook-records.ts';
 import type { ServiceDependencies } from './dependencies.ts';
 
 const options = { deadlineMs: 1000, consistency: 'linearizable' } as const;

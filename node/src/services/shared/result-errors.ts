@@ -2,8 +2,8 @@
 // Maps the results of rejected writes, such as a taken code or a revision mismatch, to client errors.
 import { InvariantError } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { DeadReason } from '../../core/links/rows/link.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
-import type { DeadReason } from '../../core/statemachine/rows/link.ts';
 
 /** Returns the error for a failure result. These results have the same meaning for every command. */
 export function failureOf(result: CommandResult): ServiceError {

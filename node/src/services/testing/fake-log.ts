@@ -2,7 +2,7 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { crc32c } from '@shortlink/common/crc32c.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
-import type { ChangeLog, Changes } from '../../core/statemachine/reads/change-log.ts';
+import type { ChangeLog, Changes } from '../../core/statemachine/reads/base/change-log.ts';
 import { ChangedPoints } from '../../core/statemachine/reads/changed-points.ts';
 import type { HotTier } from '../../core/statemachine/state/generations.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';

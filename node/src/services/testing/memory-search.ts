@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
-import { newIndexRouter } from '../search/index-router.ts';
-import { Indexer } from '../search/indexer.ts';
-import { newSearchService } from '../search/search.ts';
-import type { SearchService } from '../search/search.ts';
+import { newIndexRouter } from '../links/search/index-router.ts';
+import { Indexer } from '../links/search/indexer.ts';
+import { newSearchService } from '../links/search/search.ts';
+import type { SearchService } from '../links/search/search.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
 
 /**

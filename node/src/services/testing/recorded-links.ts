@@ -2,8 +2,8 @@
 // Stores links in forms that exist in data but that no service writes, with the commands that were recorded for them.
 import { fromHex, utf8 } from '@shortlink/common/bytes.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
+import type { CreateLink } from '../../core/links/commands/create-link.ts';
 import { decodeCommand } from '../../core/statemachine/command-codec.ts';
-import type { CreateLink } from '../../core/statemachine/commands/links/create-link.ts';
 import { noDedup } from '../shared/idempotency-keys.ts';
 import type { FakeShards } from './fake-shards.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { CacheHost } from '../../services/caches/cache-host.ts';
+import type { CacheHost } from '../../services/data/caches/cache-host.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 
 const gauges = [

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the thread that holds this node's caches and serves Redis clients.
 import { assert } from '@shortlink/common/assert.ts';
-import { BufferBudget } from '@shortlink/common/buffer-budget.ts';
+import { BufferBudget } from '@shortlink/common/throttling/buffer-budget.ts';
 import { cacheCodec } from '../../adapters/peers/cache-codec.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { SystemRandom } from '../../adapters/system/system-random.ts';
@@ -16,9 +16,9 @@ import { pubsubCommands } from '../../servers/resp/pubsub-commands.ts';
 import type { RespCaches } from '../../servers/resp/resp-command.ts';
 import { RespServer } from '../../servers/resp/resp-server.ts';
 import { RemovalWatch } from '../../servers/shared/removal-watch.ts';
-import { CacheDirectory } from '../../services/caches/cache-directory.ts';
-import { CacheNode } from '../../services/caches/cache-node.ts';
-import { channelCachePeers, serveCachePeers } from '../../services/caches/channel-peers.ts';
+import { CacheDirectory } from '../../services/data/caches/cache-directory.ts';
+import { CacheNode } from '../../services/data/caches/cache-node.ts';
+import { channelCachePeers, serveCachePeers } from '../../services/data/caches/channel-peers.ts';
 import { openClientAccess } from '../gateway/client-access.ts';
 import { RemoteRooms } from '../gateway/rooms-bridge.ts';
 import { newServices } from '../gateway/services.ts';

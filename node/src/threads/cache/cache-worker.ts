@@ -4,7 +4,7 @@ import { MessageChannel } from 'node:worker_threads';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { connectCalls } from '../../engine/client/calls.ts';
 import type { Caller } from '../../engine/client/calls.ts';
-import type { CacheExecutor } from '../../services/caches/cache-node.ts';
+import type { CacheExecutor } from '../../services/data/caches/cache-node.ts';
 import { atOnce, callTime, portChannel } from '../shared/port-channel.ts';
 import { WorkerThread } from '../shared/worker-thread.ts';
 import type { WorkerEvents } from '../shared/worker-thread.ts';

@@ -2,7 +2,7 @@
 // Runs the thread that builds, moves and deletes chunks. Client reads never wait for this thread, because they are
 // served by the cold thread.
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { problemIf } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import { DiskChunkFiles } from '../../adapters/chunk-files/disk-chunk-files.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { AdaptivePause } from '../../adapters/system/adaptive-pause.ts';

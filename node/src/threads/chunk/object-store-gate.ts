@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holds back writes to the object store until it has passed a safety check and proved to be the cluster's store.
-import { leftoverTestObjects } from '@shortlink/common/store-check-messages.ts';
+import { leftoverTestObjects } from '@shortlink/common/admin/store-check-messages.ts';
 import type { Logger } from 'pino';
 import type { ChunkContext } from '../../engine/cold/base/chunk-context.ts';
 import { storeContents } from '../../engine/cold/maintenance/store-contents.ts';
@@ -8,7 +8,7 @@ import type { ObjectStoreHealth } from '../../engine/cold/object-store/object-st
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import type { Random } from '../../ports/random.ts';
-import { RepeatedCheck, verdictLine } from '../../services/object-store-check/check-object-store.ts';
+import { RepeatedCheck, verdictLine } from '../../services/admin/object-store-check/check-object-store.ts';
 
 export interface ObjectStoreGate {
   readonly random: Random;

@@ -11,7 +11,7 @@ import { ShardsClient } from '../../engine/client/shards-client.ts';
 import type { ChunkWorkPorts } from '../../engine/cold/open-chunk-work.ts';
 import type { BackupObserver, BackupPorts } from '../../engine/recovery/backup/jobs/backup-ports.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
-import { newBackupRecord } from '../../services/admin/backup-record.ts';
+import { newBackupRecord } from '../../services/admin/cluster/backup-record.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { BackupStoreCheck } from '../health/backup-store-check.ts';
 import { callTime, portChannel, soon } from '../shared/port-channel.ts';

@@ -3,8 +3,8 @@
 // statistics. It has its own buffer, so a flood of visits neither delays the APIs nor displaces the series additions
 // that API clients send.
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { problemIf } from '@shortlink/common/health-states.ts';
 import { clickStorage } from '../../adapters/clicks/click-storage.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
 import { diskSpace } from '../../adapters/system/disk-space.ts';
@@ -19,16 +19,16 @@ import { serveCalls } from '../../engine/client/calls.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
-import { MissRecorder } from '../../services/attention/record/miss-recorder.ts';
-import { dayMs } from '../../services/click-storage/click-series.ts';
-import { ClickFolder } from '../../services/clicks/fold/click-folder.ts';
-import { ClickIndex } from '../../services/clicks/index/click-index.ts';
-import { newClickReader } from '../../services/clicks/query/click-reader.ts';
-import type { ClickReader } from '../../services/clicks/query/click-reader.ts';
-import { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
+import { MissRecorder } from '../../services/analytics/attention/record/miss-recorder.ts';
+import { dayMs } from '../../services/analytics/click-storage/click-series.ts';
+import { ClickFolder } from '../../services/analytics/clicks/fold/click-folder.ts';
+import { ClickIndex } from '../../services/analytics/clicks/index/click-index.ts';
+import { newClickReader } from '../../services/analytics/clicks/query/click-reader.ts';
+import type { ClickReader } from '../../services/analytics/clicks/query/click-reader.ts';
+import { ClickRecorder } from '../../services/analytics/clicks/record/click-recorder.ts';
+import { VisitorClassifier } from '../../services/analytics/visitors/visitors.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
-import { readLinks } from '../../services/search/read-links.ts';
-import { VisitorClassifier } from '../../services/visitors/visitors.ts';
+import { readLinks } from '../../services/links/search/read-links.ts';
 import { JobProblems } from '../health/job-problems.ts';
 import { ProblemReporter } from '../health/problem-reporter.ts';
 import { connectShards } from '../shared/connect-shards.ts';

@@ -2,8 +2,8 @@
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test } from 'vitest';
 import type { Visit } from '../../servers/redirect/visit-queue.ts';
-import { missRevision } from '../../services/attention/record/misses.ts';
-import { VisitorClassifier } from '../../services/visitors/visitors.ts';
+import { missRevision } from '../../services/analytics/attention/record/misses.ts';
+import { VisitorClassifier } from '../../services/analytics/visitors/visitors.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { countBatch } from './count-batch.ts';
 import { ignoredVisits } from './ignored-visits.ts';

@@ -2,11 +2,11 @@
 // Takes visits from the queue of a redirect thread, and records each one as a click or a miss, unless it is ignored.
 import type { Clock } from '../../ports/clock.ts';
 import type { VisitQueue } from '../../servers/redirect/visit-queue.ts';
-import type { MissRecorder } from '../../services/attention/record/miss-recorder.ts';
-import { missKindOf } from '../../services/attention/record/misses.ts';
-import { fallbackRevision } from '../../services/click-storage/click-series.ts';
-import type { ClickRecorder } from '../../services/clicks/record/click-recorder.ts';
-import type { VisitorClassifier } from '../../services/visitors/visitors.ts';
+import type { MissRecorder } from '../../services/analytics/attention/record/miss-recorder.ts';
+import { missKindOf } from '../../services/analytics/attention/record/misses.ts';
+import { fallbackRevision } from '../../services/analytics/click-storage/click-series.ts';
+import type { ClickRecorder } from '../../services/analytics/clicks/record/click-recorder.ts';
+import type { VisitorClassifier } from '../../services/analytics/visitors/visitors.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { VisitFilter } from './ignored-visits.ts';
 

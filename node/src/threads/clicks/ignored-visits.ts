@@ -2,7 +2,7 @@
 import { addressRanges } from '../../adapters/system/address-ranges.ts';
 import { TrustedProxies } from '../../adapters/visitors/trusted-proxies.ts';
 import type { Config } from '../../config/options.ts';
-import { fieldsOf } from '../../services/visitors/visitors.ts';
+import { fieldsOf } from '../../services/analytics/visitors/visitors.ts';
 
 /** `head` is a well-formed HTTP/1.x request head. */
 export type VisitFilter = (head: string, peerAddress: string) => boolean;

@@ -17,7 +17,7 @@ import type { ChunkRow } from '../../core/chunk/format/chunk-row.ts';
 import { buildChunk, codec } from '../../core/chunk/testing/chunks.ts';
 import { plausibleLinks, rowsOfLinks } from '../../core/chunk/testing/state-rows.ts';
 import { encodeChunkRecord } from '../../core/lifecycle/records-codec.ts';
-import type { ColdNeed } from '../../core/statemachine/reads/cold-overlay.ts';
+import type { ColdNeed } from '../../core/statemachine/reads/base/cold-overlay.ts';
 import { namespaces, objectKey, shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { encodeShardState, initialShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { Call } from '../../engine/client/calls.ts';

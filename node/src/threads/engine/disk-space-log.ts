@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import type { DiskSpace } from '../../adapters/system/disk-space.ts';
 import type { EngineObserver } from '../../engine/contract/engine-observer.ts';
 import type { Shortage } from '../../ports/peers.ts';

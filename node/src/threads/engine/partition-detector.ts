@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Detects a partial partition: this node cannot reach a member whose heartbeats still reach the meta group leader.
 // A member that has stopped looks the same until the leader declares it DOWN, so the detector waits for longer than that.
-import { problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Engine } from '../../engine/engine.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { sizeOf } from '../../core/cluster/shard-load.ts';
-import { codeSpace } from '../../core/statemachine/codes/code-space.ts';
+import { codeSpace } from '../../core/links/codes/code-space.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import type { Logger } from 'pino';
 import { WatchedFiles } from '../../adapters/system/watched-files.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loads the tokens and certificates that authenticate API clients (`auth.*`), and reloads them when their files change.
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import type { Logger } from 'pino';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { openTokenKey } from '../../adapters/system/token-key.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the rules for new links from a node's options and the cluster map.
-import { defaultDomain, hostsOf } from '@shortlink/common/domains.ts';
+import { defaultDomain, hostsOf } from '@shortlink/common/links/domains.ts';
 import { countrySourceCheck } from '../../adapters/visitors/country-file-check.ts';
 import type { Config } from '../../config/options.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
@@ -10,7 +10,7 @@ import { goLinkDomainSet } from '../../services/links/fields/link-domains.ts';
 import type { LinkPolicy } from '../../services/links/fields/link-fields.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
 import { ownPathOf } from '../../services/links/fields/own-path.ts';
-import { withBannedHosts } from '../../services/links/write/brand-rules.ts';
+import { withBannedHosts } from '../../services/links/write/restrictions.ts';
 
 /** `onMap` must call its listener with the current map and with every update. */
 export function linkPolicy(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
-import { localRooms, noRoomsObserver } from '../../services/rooms/testing/local-rooms.ts';
+import { localRooms, noRoomsObserver } from '../../services/data/rooms/testing/local-rooms.ts';
 import { RemoteRooms, serveRooms } from './rooms-bridge.ts';
 import type { FromHub, ToHub } from './rooms-bridge.ts';
 

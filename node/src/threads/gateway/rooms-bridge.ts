@@ -17,7 +17,7 @@ import type {
   RoomsObserver,
   SubscribeRequest,
 } from '../../ports/rooms.ts';
-import { sizeOfEvent } from '../../services/rooms/event-queue.ts';
+import { sizeOfEvent } from '../../services/data/rooms/event-queue.ts';
 import { callTime, soon } from '../shared/port-channel.ts';
 
 /** The hub's methods. A subscription's events carry the `id` that the subscribing thread chose. */

@@ -2,8 +2,8 @@
 // Runs a salvage request, using this node's storage as the source and an object store as the destination.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { bucketServiceOf, bucketUrlForms, secretNames } from '@shortlink/common/admin/object-store-url.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { bucketServiceOf, bucketUrlForms, secretNames } from '@shortlink/common/object-store-url.ts';
 import type { SalvageBucket, SalvageRequest, SalvageResult } from '@shortlink/common/salvage/messages.ts';
 import type { ObjectStoreSettings } from '../../adapters/object-store/open-object-store.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
@@ -15,7 +15,7 @@ import { salvageNode } from '../../engine/recovery/salvage/salvage-node.ts';
 import type { SalvageContext } from '../../engine/recovery/salvage/salvage-node.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
-import { checkObjectStore, verdictLine } from '../../services/object-store-check/check-object-store.ts';
+import { checkObjectStore, verdictLine } from '../../services/admin/object-store-check/check-object-store.ts';
 import { openRetryingStore } from '../shared/open-retrying-store.ts';
 
 const checkTimeoutMs = 15_000;

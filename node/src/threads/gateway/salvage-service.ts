@@ -3,7 +3,7 @@
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import type { Config } from '../../config/options.ts';
 import type { RemoteEngine } from '../../engine/client/remote-engine.ts';
-import { SalvageJobs } from '../../services/admin/salvage-jobs.ts';
+import { SalvageJobs } from '../../services/admin/cluster/salvage-jobs.ts';
 import type { EngineShares } from '../shared/messages.ts';
 
 export function newSalvageService(config: Config, engine: RemoteEngine, shares: EngineShares): SalvageJobs {

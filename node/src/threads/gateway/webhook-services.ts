@@ -5,11 +5,11 @@ import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.t
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { Config } from '../../config/options.ts';
 import { eventJson } from '../../servers/shared/event-json.ts';
-import type { EventService } from '../../services/events/events.ts';
+import type { EventService } from '../../services/admin/audit-log/events.ts';
+import { WebhookDeliverer } from '../../services/admin/webhooks/webhook-deliverer.ts';
+import type { WebhookTools } from '../../services/admin/webhooks/webhook-messages.ts';
+import { Webhooks } from '../../services/admin/webhooks/webhooks.ts';
 import type { ServiceDependencies } from '../../services/shared/dependencies.ts';
-import { WebhookDeliverer } from '../../services/webhooks/webhook-deliverer.ts';
-import type { WebhookTools } from '../../services/webhooks/webhook-messages.ts';
-import { Webhooks } from '../../services/webhooks/webhooks.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 
 export interface WebhookServices {

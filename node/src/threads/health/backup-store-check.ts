@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the object store's safety check on the backup store. Only the violation of a guarantee prevents backups.
 // The check is inconclusive if, for example, the credentials may not delete objects, and such backups are still usable.
-import { problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { BackupError } from '../../engine/recovery/backup/jobs/backup-ports.ts';
 import type { StoreCheck } from '../../engine/recovery/backup/jobs/backup-ports.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import type { ObjectStore } from '../../ports/object-store.ts';
 import type { Random } from '../../ports/random.ts';
-import { RepeatedCheck, verdictLine } from '../../services/object-store-check/check-object-store.ts';
+import { RepeatedCheck, verdictLine } from '../../services/admin/object-store-check/check-object-store.ts';
 
 interface CheckTools {
   readonly openStore: () => Promise<ObjectStore>;

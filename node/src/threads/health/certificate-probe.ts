@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { problemIf } from '@shortlink/common/health-states.ts';
-import type { Validity } from '@shortlink/common/pki.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { Validity } from '@shortlink/common/admin/pki.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { certificatesIn } from '../shared/tls-files.ts';
 import type { Probe } from './problem-reporter.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives health problems from the progress of the chunk thread's work, so that a stall is noticed whatever its cause.
-import { behindGenerations, problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { behindGenerations, problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ChunkObserver } from '../../engine/cold/base/chunk-context.ts';
 import type { Clock } from '../../ports/clock.ts';

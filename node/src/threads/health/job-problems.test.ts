@@ -2,10 +2,10 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, test } from 'vitest';
-import { ClickFolder, needsFolder } from '../../services/clicks/fold/click-folder.ts';
+import { ClickFolder, needsFolder } from '../../services/analytics/clicks/fold/click-folder.ts';
+import { StreamJanitor } from '../../services/data/streams/maintenance/stream-janitor.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
 import { ExpiryJanitor } from '../../services/links/retention/expiry-janitor.ts';
-import { StreamJanitor } from '../../services/streams/maintenance/stream-janitor.ts';
 import { fakeDependencies, FakeShards } from '../../services/testing/fake-shards.ts';
 import { LocalMetrics } from '../../telemetry/local-metrics.ts';
 import { JobProblems } from './job-problems.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { HealthProblem, HealthReason } from '@shortlink/common/health-states.ts';
+import type { HealthProblem, HealthReason } from '@shortlink/common/admin/health-states.ts';
 import type { JobName } from '../../telemetry/health-metrics.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 

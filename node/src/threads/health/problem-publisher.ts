@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Publishes a node's health problems as metrics, and logs when each one begins and ends.
-import { healthReasons, healthStates, onePerState } from '@shortlink/common/health-states.ts';
-import type { HealthProblem, HealthReason } from '@shortlink/common/health-states.ts';
+import { healthReasons, healthStates, onePerState } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem, HealthReason } from '@shortlink/common/admin/health-states.ts';
 import type { Engine } from '../../engine/engine.ts';
-import { clusterProblems } from '../../services/admin/cluster-health.ts';
+import { clusterProblems } from '../../services/admin/cluster/cluster-health.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 
 type ProblemLog = Readonly<Record<'debug' | 'info' | 'warn' | 'error', (fields: object, message: string) => void>>;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import type { EngineApi } from '../../engine/contract/engine-api.ts';
 import type { ThreadName } from '../../telemetry/metrics.ts';
 

@@ -17,7 +17,7 @@ import { SharedReadiness } from '../../servers/shared/ready-route.ts';
 import { RemovalWatch } from '../../servers/shared/removal-watch.ts';
 import { RequestLog } from '../../servers/shared/request-log.ts';
 import { roomsObserver } from '../../servers/shared/rooms-observer.ts';
-import { stuckAfterMs } from '../../services/watch/watch.ts';
+import { stuckAfterMs } from '../../services/data/watch/watch.ts';
 import { openClientAccess } from '../gateway/client-access.ts';
 import { RemoteRooms } from '../gateway/rooms-bridge.ts';
 import { newServices } from '../gateway/services.ts';

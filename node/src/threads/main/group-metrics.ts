@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { GroupStatus } from '../../services/topics/consumer-groups.ts';
+import type { GroupStatus } from '../../services/data/topics/consumer-groups.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 
 /** Returns a function that replaces the consumer group metrics with those of the given groups. */

@@ -5,7 +5,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { Rooms } from '../../ports/rooms.ts';
 import { roomsObserver } from '../../servers/shared/rooms-observer.ts';
-import { RoomHub } from '../../services/rooms/room-hub.ts';
+import { RoomHub } from '../../services/data/rooms/room-hub.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import type { EngineWorker } from '../engine/engine-worker.ts';
 import { serveRooms } from '../gateway/rooms-bridge.ts';

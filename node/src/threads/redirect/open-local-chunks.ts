@@ -4,7 +4,7 @@ import { CpuWait } from '../../adapters/system/cpu-wait.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { zlibChunkCodec } from '../../adapters/system/zlib-chunk-codec.ts';
-import { LocalChunkReader } from '../../engine/client/link-cache/local-chunk-reader.ts';
+import { LocalChunkReader } from '../../engine/links/cache/local-chunk-reader.ts';
 import type { TailSharing } from '../../ports/cold-tier.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';

@@ -11,7 +11,7 @@ import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { serveCalls } from '../../engine/client/calls.ts';
 import type { SearchStorage } from '../../ports/search-index.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
-import { Indexer } from '../../services/search/indexer.ts';
+import { Indexer } from '../../services/links/search/indexer.ts';
 import { connectShards } from '../shared/connect-shards.ts';
 import { shortageOf } from '../shared/disk-shortage.ts';
 import type { SearchThreadData } from '../shared/messages.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { formatProblem } from '@shortlink/common/options.ts';
+import { formatProblem } from '@shortlink/common/config/options.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { Config, FlatConfig } from '../../config/options.ts';
 

@@ -2,7 +2,7 @@
 // Selects a proxy from HTTPS_PROXY, HTTP_PROXY and NO_PROXY, following the Go rules that kubectl uses
 // (golang.org/x/net/http/httpproxy).
 import { BlockList, isIP } from 'node:net';
-import { isLoopback, parseHostPort } from '@shortlink/common/host-port.ts';
+import { isLoopback, parseHostPort } from '@shortlink/common/config/host-port.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -6,9 +6,9 @@ import { delimiter, dirname, join, resolve, sep } from 'node:path';
 import { findHomeDir, KubeConfig } from '@kubernetes/client-node';
 import { isRecord, recordsOf, textOf } from '@shortlink/common/cli/json.ts';
 import type { JsonRecord } from '@shortlink/common/cli/json.ts';
-import { decodeText } from '@shortlink/common/decode-text.ts';
-import { readSmallFile } from '@shortlink/common/read-small-file.ts';
-import { parseBoundedYaml } from '@shortlink/common/yaml-bounds.ts';
+import { readSmallFile } from '@shortlink/common/config/read-small-file.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
+import { parseBoundedYaml } from '@shortlink/common/text/yaml-bounds.ts';
 import * as yaml from 'yaml';
 import { environmentProxy } from './environment-proxy.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
-import { TokenBucket } from '@shortlink/common/token-bucket.ts';
+import { TokenBucket } from '@shortlink/common/throttling/token-bucket.ts';
 import { abortReason, sleep } from '../../ports/abort.ts';
 
 /**

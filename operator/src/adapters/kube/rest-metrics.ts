@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { MetricTable } from '@shortlink/common/metric-table.ts';
+import type { MetricTable } from '@shortlink/common/admin/metric-table.ts';
 import type { MetricsSink } from '../../ports/metrics.ts';
 
 /** Metrics for API server requests. They use client-go's names, so that existing dashboards work. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import * as files from 'node:fs';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { decodeText } from '@shortlink/common/decode-text.ts';
-import { readSmallFile } from '@shortlink/common/read-small-file.ts';
-import { parseBoundedYaml } from '@shortlink/common/yaml-bounds.ts';
+import { readSmallFile } from '@shortlink/common/config/read-small-file.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
+import { parseBoundedYaml } from '@shortlink/common/text/yaml-bounds.ts';
 import * as yaml from 'yaml';
 import { readCluster } from '../../crd/read-cluster.ts';
 import { isFields } from '../../crd/schema.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers leadership for `kubectl shortlink transfer` and `promote`, after checking that the target node can lead.
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { shardName } from '@shortlink/common/shard-name.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { ClusterNode, ClusterShard, ClusterState } from '../../plan/observed.ts';
 import { sleep } from '../../ports/abort.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { checkBackupName } from '@shortlink/common/backup-name.ts';
+import { checkBackupName } from '@shortlink/common/admin/backup-name.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -7,7 +7,7 @@ import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
-import { sizeText } from '@shortlink/common/size-text.ts';
+import { sizeText } from '@shortlink/common/text/size-text.ts';
 import { sleep } from '../../ports/abort.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';
 import type { BackupJob, BackupJobKind } from '../../ports/recovery-api.ts';

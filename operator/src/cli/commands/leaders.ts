@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The `transfer` and `promote` commands, which move the leadership of one shard or of many shards to a node.
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { shardName } from '@shortlink/common/shard-name.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { findCandidate, shardToMove, transferLeaderships, votesFor } from '../cluster/move-leaders.ts';
 import { clusterOfNode, nodeArgument } from '../cluster/node-names.ts';

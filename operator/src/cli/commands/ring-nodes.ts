@@ -2,9 +2,9 @@
 // The `ring hold`, `ring release` and `ring hasten` commands, which override the time after which a node is marked OUT.
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import type { ClusterNode } from '../../plan/observed.ts';
 import type { ClusterCommand } from '../../ports/cluster-api.ts';
 import { isTrue } from '../../reconcile/kube/kube-views.ts';

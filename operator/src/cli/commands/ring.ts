@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { command } from '@shortlink/common/cli/command.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
-import { sizeText } from '@shortlink/common/size-text.ts';
+import { sizeText } from '@shortlink/common/text/size-text.ts';
 import type { ClusterState } from '../../plan/observed.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { queryCluster } from '../cluster/query-cluster.ts';

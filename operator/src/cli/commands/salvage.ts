@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { bucketServiceOf, secretNames } from '@shortlink/common/admin/object-store-url.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { bucketServiceOf, secretNames } from '@shortlink/common/object-store-url.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
 import { runSalvage } from '@shortlink/common/salvage/run-salvage.ts';
 import type { KnownCluster, Member, SalvageOptions } from '@shortlink/common/salvage/run-salvage.ts';
 import {

@@ -13,7 +13,7 @@ import {
   waitForResharding,
   waitTimeout,
 } from '@shortlink/common/cli/shard-commands.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { sleep } from '../../ports/abort.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';
 import type { ReshardRequest } from '../../ports/cluster-api.ts';

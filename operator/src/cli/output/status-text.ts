@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import type { StatusView } from './status-view.ts';
 
 const shownShards = 32;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes what a new spec does to domains and API keys. The operator syncs those outside its planner, so they are
 // not steps.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import type { DomainsItemSpec, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { allowedRoles } from '../../reconcile/keys/key-access.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The flags and arguments that commands share, such as `--namespace`, `--context`, `--timeout` and `--output`.
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { OptionTable } from '@shortlink/common/config/options.ts';
 
 const outputs = ['text', 'json', 'yaml'] as const;
 export type Output = (typeof outputs)[number];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Pki } from '@shortlink/common/admin/pki.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
-import type { Pki } from '@shortlink/common/pki.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { KeyedCertificate, Pki, Validity } from '@shortlink/common/admin/pki.ts';
 import { assert } from '@shortlink/common/assert.ts';
-import type { KeyedCertificate, Pki, Validity } from '@shortlink/common/pki.ts';
 import { authoritySecret, certificateOwner, nodesTlsSecret } from '../../desired/certificate-secrets.ts';
 import type { ClusterInput } from '../../desired/cluster-input.ts';
 import type { Secret } from '../../desired/configuration.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { CertificateFacts, Pki } from '@shortlink/common/pki.ts';
+import type { CertificateFacts, Pki } from '@shortlink/common/admin/pki.ts';
 import { clusterUidAnnotation, issuedAtAnnotation, objectLabels, trustedSinceAnnotation } from '../../desired/names.ts';
 import type { AuthorityState, CertificateState, SecretState } from '../../plan/observed.ts';
 import type { ObjectMeta } from '../../ports/kube-api.ts';

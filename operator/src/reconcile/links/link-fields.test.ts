@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { declaredLinkFields } from '@shortlink/common/managed.ts';
+import { declaredLinkFields } from '@shortlink/common/admin/managed-resources.ts';
 import { expect, it } from 'vitest';
 import type { ShortLinkSpec } from '../../crd/shortlink.gen.ts';
 import { changedFields, desiredFields } from './link-fields.ts';

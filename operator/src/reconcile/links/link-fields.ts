@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares a ShortLink's spec with its link. Nodes normalize what they store, so both sides are normalized first.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
-import { normalizeAttribute } from '@shortlink/common/link-attributes.ts';
-import { normalizeRule } from '@shortlink/common/redirect-rules.ts';
-import { normalizeTemplate, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
+import { normalizeAttribute } from '@shortlink/common/links/link-attributes.ts';
+import { normalizeRule } from '@shortlink/common/links/redirect-rules.ts';
+import { normalizeTemplate, withOwnPlaceholders } from '@shortlink/common/links/url-template.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import type { ShortLinkSpec } from '../../crd/shortlink.gen.ts';
 import type { LinkFields } from '../../ports/link-api.ts';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { splitCode } from '@shortlink/common/domains.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { objectNames } from '../../desired/names.ts';
 import type { Outcome } from '../resources/resource-kind.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { onePerState } from '@shortlink/common/health-states.ts';
-import { replicaLag } from '@shortlink/common/stop-check.ts';
+import { onePerState } from '@shortlink/common/admin/health-states.ts';
+import { replicaLag } from '@shortlink/common/admin/stop-check.ts';
 import type { ClusterNode, ClusterReplica, ClusterShard, ClusterState } from '../../plan/observed.ts';
 import type { ClusterMapReport, MapNode, MapShard, NodeReport, RingReport } from '../../ports/cluster-api.ts';
 import { inOwnRegion } from './own-region.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ShardListing } from '@shortlink/common/shard-listing.ts';
+import type { ShardListing } from '@shortlink/common/admin/shard-listing.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { ClusterApi, UploadReport } from '../../ports/cluster-api.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import { storedCluster } from '../../crd/read-cluster.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import { keyOfObject, keyText, parseKeyText } from '../../ports/resource-key.ts';

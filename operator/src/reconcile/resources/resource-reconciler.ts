@@ -2,8 +2,8 @@
 // Reconciles the resources that declare a cluster's content, such as ShortLinks. It finds the resource's cluster, lets
 // the handler of the kind sync or finalize the resource, and reports the outcome in the status. Handlers add a finalizer
 // before they create anything, so that they can clean up even if the resource is deleted while the operator is down.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
 import type { Clock } from '@shortlink/common/clock.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
 import type { Logger } from '../../ports/logger.ts';

@@ -3,7 +3,7 @@
 // stays the same for ten minutes, the rollout is blocked, whatever the cause. The record includes the amount of data that
 // has yet to move, so a slow drain keeps changing it, and a stuck drain does not.
 import { defined } from '@shortlink/common/assert.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { durationMs } from '../../crd/duration.ts';
 import { replicasOf } from '../../crd/replicas.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';

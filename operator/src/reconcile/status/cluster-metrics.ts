@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { MetricTable } from '@shortlink/common/metric-table.ts';
+import type { MetricTable } from '@shortlink/common/admin/metric-table.ts';
 import { replicasOf } from '../../crd/replicas.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import type { MetricsSink } from '../../ports/metrics.ts';

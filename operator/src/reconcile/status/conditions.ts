@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes a cluster's conditions, such as Ready, Degraded and Progressing, with their reasons and messages.
-import { behindGenerations } from '@shortlink/common/health-states.ts';
-import { counted } from '@shortlink/common/plural.ts';
-import { shardName } from '@shortlink/common/shard-name.ts';
+import { behindGenerations } from '@shortlink/common/admin/health-states.ts';
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { replicasOf } from '../../crd/replicas.ts';
 import type {
   ConditionsItemStatus,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes the operator's steps, in events and in the status.
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
 import { unreachable } from '@shortlink/common/assert.ts';
-import { counted } from '@shortlink/common/plural.ts';
-import { shardName } from '@shortlink/common/shard-name.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { quantityText } from '../../crd/quantity.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { actionName } from '../../plan/step.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Maps the nodes' health states to the reasons of conditions.
-import { healthStates } from '@shortlink/common/health-states.ts';
-import type { HealthReason, HealthState, Work } from '@shortlink/common/health-states.ts';
+import { healthStates } from '@shortlink/common/admin/health-states.ts';
+import type { HealthReason, HealthState, Work } from '@shortlink/common/admin/health-states.ts';
 import type { Verdict } from './verdict.ts';
 
 const conditionOfWork: Readonly<Record<Work, string>> = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives conditions, `status.problems` and events from the health problems that the nodes report.
-import { healthStates } from '@shortlink/common/health-states.ts';
-import type { ClusterProblem } from '@shortlink/common/health-states.ts';
+import { healthStates } from '@shortlink/common/admin/health-states.ts';
+import type { ClusterProblem } from '@shortlink/common/admin/health-states.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import type { Observed } from '../../plan/observed.ts';
 import type { ClusterEvent } from './event-table.ts';

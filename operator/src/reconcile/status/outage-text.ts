@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the messages that describe a loss of quorum, and the machines whose failure would cause a loss of quorum.
-import { shardName } from '@shortlink/common/shard-name.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { shardName } from '@shortlink/common/admin/shard-name.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { claimTemplateName } from '../../desired/pod-volumes.ts';
 import type { Observed, PodState, QuorumLoss } from '../../plan/observed.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes `status.regions` and the RegionsHealthy condition, which reports misconfigurations between regions.
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
 import type { Detachment, Observed, RegionsState } from '../../plan/observed.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reports shard ranges, load, splits and merges in the status and as Kubernetes events.
-import type { ReshardingEvent, ShardListing } from '@shortlink/common/shard-listing.ts';
+import type { ReshardingEvent, ShardListing } from '@shortlink/common/admin/shard-listing.ts';
 import { quantityText } from '../../crd/quantity.ts';
 import type { ShardsItemStatus, ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 

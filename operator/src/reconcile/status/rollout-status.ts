@@ -4,7 +4,7 @@
 // Once `observedGeneration` is current, kstatus takes the first true condition of the types Reconciling (in progress) and
 // Stalled (failed), and otherwise follows Ready (`checkGenericProperties` in github.com/fluxcd/cli-utils). At most one of
 // the two is therefore present. Helm never resumes waiting after Stalled, so a transient failure must not set it.
-import { isSlowStore } from '@shortlink/common/store-check-messages.ts';
+import { isSlowStore } from '@shortlink/common/admin/store-check-messages.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import type { Observed, PodState } from '../../plan/observed.ts';
 import { retryMs } from '../../plan/previous-template.ts';

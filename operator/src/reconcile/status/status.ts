@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ShardListing } from '@shortlink/common/shard-listing.ts';
+import type { ShardListing } from '@shortlink/common/admin/shard-listing.ts';
 import { quantityText } from '../../crd/quantity.ts';
 import { replicasOf } from '../../crd/replicas.ts';
 import type {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Summarizes a status in a few words, for the STATUS column of `kubectl get`.
-import type { HealthReason } from '@shortlink/common/health-states.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import type { HealthReason } from '@shortlink/common/admin/health-states.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import type { ConditionsItemStatus, ShortLinkClusterStatus } from '../../crd/shortlink-cluster.gen.ts';
 import type { ReasonOf } from './condition-table.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the Kubernetes Event object for one event or a series of identical events.
-import { shorten } from '@shortlink/common/shorten.ts';
+import { shorten } from '@shortlink/common/text/truncate.ts';
 import type { KubeObject, Resource } from '../../ports/kube-api.ts';
 import { microTime } from '../leader/lease.ts';
 

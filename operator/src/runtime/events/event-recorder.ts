@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
 import type { Random } from '@shortlink/common/random.ts';
-import { TokenBucket } from '@shortlink/common/token-bucket.ts';
+import { TokenBucket } from '@shortlink/common/throttling/token-bucket.ts';
 import { isNamespaceTerminating, KubeError } from '../../ports/kube-api.ts';
 import type { KubeApi } from '../../ports/kube-api.ts';
 import type { Logger } from '../../ports/logger.ts';

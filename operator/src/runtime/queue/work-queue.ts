@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
-import { TokenBucket } from '@shortlink/common/token-bucket.ts';
-import type { TokenBucketOptions } from '@shortlink/common/token-bucket.ts';
+import { TokenBucket } from '@shortlink/common/throttling/token-bucket.ts';
+import type { TokenBucketOptions } from '@shortlink/common/throttling/token-bucket.ts';
 import { exponentialMs } from '../backoff.ts';
 import type { BackoffOptions } from '../backoff.ts';
 import type { RuntimeMetrics } from '../metrics.ts';

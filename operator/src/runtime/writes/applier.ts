@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import type { KubeApi, KubeObject, Resource } from '../../ports/kube-api.ts';
 import { keyOfObject } from '../../ports/resource-key.ts';
 import { AcceptedWrites } from './accepted.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether an object must be applied because it is missing or has changed.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import type { Digest } from '../../ports/digest.ts';
 import type { KubeObject } from '../../ports/kube-api.ts';
 import { covers } from './projection.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Detects drift by comparing only the fields that the operator sets.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import { isFields, isZeroValue } from './fields.ts';
 
 /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { healthReasons } from '@shortlink/common/health-states.ts';
+import { healthReasons } from '@shortlink/common/admin/health-states.ts';
 import fc from 'fast-check';
 import type { LeaseMessage } from '../../../core/lease/lease-message.ts';
 import { newMessage } from '../../../core/raft/model/message.ts';

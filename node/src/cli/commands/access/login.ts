@@ -6,7 +6,7 @@ import type { Session } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { parseOption } from '@shortlink/common/option-values.ts';
+import { parseOption } from '@shortlink/common/config/option-values.ts';
 import { clientOf, isUnauthenticated } from '../../client/api-client.ts';
 import type { Api } from '../../client/api-client.ts';
 import { clientFlags, tlsFileFlags, tokenOf } from '../../client/client-flags.ts';

@@ -5,7 +5,7 @@ import { allSharedReports, reportSubject } from '@shortlink/client/shared-report
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { requireUserId } from '../../client/find-owner.ts';

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the visitors who do not reach their destination (`shortlink attention`, `shortlink link activity`).
 import type { AttentionEntry, LinkStatus } from '@shortlink/client/api.gen.ts';
-import { attentionKinds, attentionMaxEntries, attentionViews } from '@shortlink/common/attention.ts';
+import { attentionKinds, attentionMaxEntries, attentionViews } from '@shortlink/common/analytics/attention.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
-import { teamNameOf } from '@shortlink/common/team-names.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
+import { teamNameOf } from '@shortlink/common/people/team-names.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { clientOf, queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';

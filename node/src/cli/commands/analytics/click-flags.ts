@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The flags that select links, visits and days for click statistics and their export.
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { OptionTable } from '@shortlink/common/config/options.ts';
 
 const list = (unit: string, help: string) => ({ kind: 'list', default: [], maxItems: 100, unit, help }) as const;
 const utm = (name: string) =>

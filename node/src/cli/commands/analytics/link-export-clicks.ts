@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes click statistics as CSV or NDJSON (`shortlink link export-clicks`).
+import { caveatTexts } from '@shortlink/common/analytics/click-caveats.ts';
+import type { Caveat } from '@shortlink/common/analytics/click-caveats.ts';
 import { command } from '@shortlink/common/cli/command.ts';
-import { caveatTexts } from '@shortlink/common/click-caveats.ts';
-import type { Caveat } from '@shortlink/common/click-caveats.ts';
-import { exportText } from '../../../services/clicks/export/click-csv.ts';
-import { LocalDays } from '../../../services/clicks/read/local-days.ts';
+import { exportText } from '../../../services/analytics/clicks/export/click-csv.ts';
+import { LocalDays } from '../../../services/analytics/clicks/read/local-days.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';

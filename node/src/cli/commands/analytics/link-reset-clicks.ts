@@ -2,7 +2,7 @@
 // Resets the clicks of a link (`shortlink link reset-clicks`).
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the click statistics of a link (`shortlink link stats`).
 import type { ClickShare, ClickStats, ExcludedLinks } from '@shortlink/client/api.gen.ts';
+import { caveatTexts } from '@shortlink/common/analytics/click-caveats.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { caveatTexts } from '@shortlink/common/click-caveats.ts';
-import { counted } from '@shortlink/common/plural.ts';
-import { breakdownsOf, clickCsv } from '../../../services/clicks/export/click-csv.ts';
-import { LocalDays } from '../../../services/clicks/read/local-days.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
+import { breakdownsOf, clickCsv } from '../../../services/analytics/clicks/export/click-csv.ts';
+import { LocalDays } from '../../../services/analytics/clicks/read/local-days.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';

@@ -4,7 +4,7 @@ import type { Series } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { resolutions } from '@shortlink/common/series.ts';
+import { resolutions } from '@shortlink/common/data/series.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';

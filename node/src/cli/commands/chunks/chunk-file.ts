@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Inspects, verifies and dumps a single chunk (`shortlink chunk inspect`, `verify` and `dump`).
 import { fileURLToPath } from 'node:url';
+import { checkObjectName } from '@shortlink/common/admin/object-name.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
-import { checkObjectName } from '@shortlink/common/object-name.ts';
 import type { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
 import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
 import type { ChunkLocation } from '../../../offline/chunk-inspection.ts';

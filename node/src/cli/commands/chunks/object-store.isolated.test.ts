@@ -2,7 +2,7 @@
 // @module-tag integration
 import { expect, it, vi } from 'vitest';
 import { checkObjectStoreAt } from '../../../offline/object-store-check.ts';
-import { largeUploadsId } from '../../../services/object-store-check/check-object-store.ts';
+import { largeUploadsId } from '../../../services/admin/object-store-check/check-object-store.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
 vi.mock('../../../offline/object-store-check.ts');

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/admin/object-store-url.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
-import { largeUploadsId, longestTitle, verdictLine } from '../../../services/object-store-check/check-object-store.ts';
-import type { GuaranteeReport, StoreReport } from '../../../services/object-store-check/check-object-store.ts';
+import {
+  largeUploadsId,
+  longestTitle,
+  verdictLine,
+} from '../../../services/admin/object-store-check/check-object-store.ts';
+import type { GuaranteeReport, StoreReport } from '../../../services/admin/object-store-check/check-object-store.ts';
 import { objectStoreFlags, objectStoreProblem, objectStoreSettings } from '../../object-store/object-store-flags.ts';
 import { outputFlags, printResult } from '../../output/print-result.ts';
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setTimeout as sleep } from 'node:timers/promises';
+import { stopProblem } from '@shortlink/common/admin/stop-check.ts';
+import type { CheckedNode } from '@shortlink/common/admin/stop-check.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { stopProblem } from '@shortlink/common/stop-check.ts';
-import type { CheckedNode } from '@shortlink/common/stop-check.ts';
 import { clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { findNode } from '../../client/read-cluster.ts';
 import { surveyCluster } from '../../client/survey-cluster.ts';

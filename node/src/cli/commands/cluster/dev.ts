@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/admin/object-store-url.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
-import type { OptionValue } from '@shortlink/common/option-values.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
+import type { OptionValue } from '@shortlink/common/config/option-values.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { containerMemory } from '../../../config/container-memory.ts';
 import { findLogin } from '../../client/saved-login.ts';
 import { devMaxNodes } from '../../dev/layout.ts';

@@ -2,8 +2,8 @@
 // Shows which nodes are ALIVE, DOWN or OUT, and holds, releases or hastens a node (`shortlink ring …`).
 import { command } from '@shortlink/common/cli/command.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { findNode, readCluster } from '../../client/read-cluster.ts';

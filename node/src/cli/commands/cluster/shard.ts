@@ -16,7 +16,7 @@ import {
   waitForResharding,
   waitTimeout,
 } from '@shortlink/common/cli/shard-commands.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { printResult } from '../../output/print-result.ts';

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tests the webhook commands together with the webhook HTTP API.
 import type { CreatedWebhook } from '@shortlink/client/api.gen.ts';
+import { eventTypes, isLinkEvent } from '@shortlink/common/admin/audit-events.ts';
+import { webhookLimits } from '@shortlink/common/admin/webhooks.ts';
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
-import { eventTypes, isLinkEvent } from '@shortlink/common/events.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { webhookLimits } from '@shortlink/common/webhooks.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { loopbackSender, startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
 import { adminToken, apiToken, startApi } from '../../../servers/testing/api-fixture.ts';
+import { webhookTools } from '../../../services/admin/webhooks/testing/webhook-tools.ts';
+import { Webhooks } from '../../../services/admin/webhooks/webhooks.ts';
 import { FakeShards, fakeDependencies } from '../../../services/testing/fake-shards.ts';
-import { webhookTools } from '../../../services/webhooks/testing/webhook-tools.ts';
-import { Webhooks } from '../../../services/webhooks/webhooks.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
 const url = 'https://receiver.invalid/';

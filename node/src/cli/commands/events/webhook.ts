@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Manages webhooks (`shortlink webhook …`).
 import type { CreatedWebhook, EventType, Webhook } from '@shortlink/client/api.gen.ts';
+import { eventTypes } from '@shortlink/common/admin/audit-events.ts';
+import { webhookLimits } from '@shortlink/common/admin/webhooks.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
-import { eventTypes } from '@shortlink/common/events.ts';
-import { webhookLimits } from '@shortlink/common/webhooks.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';

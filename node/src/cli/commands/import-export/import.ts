@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // `shortlink import`: imports links from the files of other shorteners, spreadsheets and web servers.
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/admin/object-store-url.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { domainLimits } from '@shortlink/common/domains.ts';
-import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
+import { domainLimits } from '@shortlink/common/links/domains.ts';
 import { ImportOwners } from '@shortlink/importer/import-owners.ts';
 import { fields } from '@shortlink/importer/model/headings.ts';
 import { importFormats, separators } from '@shortlink/importer/model/source.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // These tests follow the tables in `link-attributes.ts`, so they also cover each new attribute.
-import { booleanOptionNames, publicAttributeNames, publicAttributes } from '@shortlink/common/link-attributes.ts';
+import { booleanOptionNames, publicAttributeNames, publicAttributes } from '@shortlink/common/links/link-attributes.ts';
 import { expect, test } from 'vitest';
 import { apiToken } from '../../../servers/testing/api-fixture.ts';
 import { start } from '../../testing/import-fixture.ts';

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../../servers/testing/api-fixture.ts';
 import { signedIn } from '../../../servers/testing/signed-in.ts';
-import { servedDomains } from '../../../services/bans/domain-destinations.ts';
+import { servedDomains } from '../../../services/links/bans/domain-destinations.ts';
 import { migrateKeys } from '../../../services/people/key-migration.ts';
 import { currentMap } from '../../../services/shared/find-shard.ts';
 import { runCli } from '../../testing/fake-io.ts';

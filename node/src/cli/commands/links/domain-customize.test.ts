@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
-import { sampleSite as site } from '../../../services/domains/site/testing/sample-site.ts';
+import { sampleSite as site } from '../../../services/links/domains/site/testing/sample-site.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
 async function start() {

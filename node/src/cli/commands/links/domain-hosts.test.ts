@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, onTestFinished, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
-import { captureProblem } from '../../../services/domains/public-url.ts';
+import { captureProblem } from '../../../services/links/domains/public-url.ts';
 import { FakeShards } from '../../../services/testing/fake-shards.ts';
 import { startSite } from '../../testing/site.ts';
 

@@ -3,7 +3,7 @@
 import { addAlias, listAliases } from '@shortlink/client/link-aliases.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the flags for a link's optional fields from the `publicAttributes` table.
-import { publicAttributes, maxLabels } from '@shortlink/common/link-attributes.ts';
-import type { AttributeSpec, PublicAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import { publicAttributes, maxLabels } from '@shortlink/common/links/link-attributes.ts';
+import type { AttributeSpec, PublicAttributeName, LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
 
 type AttributeValue = string | readonly string[];
 type AttributeFlag = (typeof publicAttributes)[PublicAttributeName]['flag'];

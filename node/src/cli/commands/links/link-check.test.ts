@@ -10,7 +10,7 @@ import { startNameServer } from '../../../adapters/outbound/testing/name-server.
 import type { NameServerMode } from '../../../adapters/outbound/testing/name-server.ts';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../../servers/testing/api-fixture.ts';
-import { outagesId } from '../../../services/attention/storage/attention-records.ts';
+import { outagesId } from '../../../services/analytics/attention/storage/attention-records.ts';
 import { HostLists } from '../../../services/links/fields/host-lists.ts';
 import { getRecords } from '../../../services/records/record-batches.ts';
 import { runCli } from '../../testing/fake-io.ts';

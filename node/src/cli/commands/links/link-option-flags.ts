@@ -3,17 +3,21 @@
 import * as files from 'node:fs';
 import type { LinkChanges } from '@shortlink/client/api.gen.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { decodeText } from '@shortlink/common/decode-text.ts';
+import { readSmallFile } from '@shortlink/common/config/read-small-file.ts';
 import {
   booleanOptions,
   mapBooleanOptions,
   mapTextOptions,
   optionAttributes,
   textOptions,
-} from '@shortlink/common/link-attributes.ts';
-import type { BooleanOptionName, settableOptionNames, TextOptionName } from '@shortlink/common/link-attributes.ts';
-import { readSmallFile } from '@shortlink/common/read-small-file.ts';
-import { maxRules } from '@shortlink/common/redirect-rules.ts';
+} from '@shortlink/common/links/link-attributes.ts';
+import type {
+  BooleanOptionName,
+  settableOptionNames,
+  TextOptionName,
+} from '@shortlink/common/links/link-attributes.ts';
+import { maxRules } from '@shortlink/common/links/redirect-rules.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { timestampOf } from '../../client/typed-time.ts';
 import { parseRule } from '../../output/rule-text.ts';
 import { switchOf } from './switch-flags.ts';

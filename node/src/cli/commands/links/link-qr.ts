@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
-import { qrCorrections, qrFormats, qrPixels } from '@shortlink/common/qr-options.ts';
+import { qrCorrections, qrFormats, qrPixels } from '@shortlink/common/links/qr-options.ts';
 import { fetchImage } from '../../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';

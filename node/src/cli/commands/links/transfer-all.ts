@@ -6,7 +6,7 @@ import { previewOwners, transferOwners } from '@shortlink/client/transfer-owners
 import type { OwnersPreview } from '@shortlink/client/transfer-owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import type { Api } from '../../client/api-client.ts';
 import { checkOwners } from '../../client/check-owners.ts';

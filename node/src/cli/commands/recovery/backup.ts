@@ -2,15 +2,15 @@
 // Creates, lists and verifies backups (`shortlink backup …`).
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Backup, BackupJob, BackupStatus } from '@shortlink/client/api.gen.ts';
-import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
+import { checkBackupName, latestBackup } from '@shortlink/common/admin/backup-name.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
-import { formatOption } from '@shortlink/common/option-values.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
+import { formatOption } from '@shortlink/common/config/option-values.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';

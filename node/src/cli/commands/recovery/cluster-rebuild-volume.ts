@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { checkObjectStoreUrl } from '@shortlink/common/admin/object-store-url.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { checkObjectStoreUrl } from '@shortlink/common/object-store-url.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
 import { options } from '../../../config/options.ts';
 import type { Config } from '../../../config/options.ts';
 import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';

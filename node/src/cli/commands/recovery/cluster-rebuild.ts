@@ -2,12 +2,12 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/admin/object-store-url.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { checkObjectStoreUrl, objectStoreUrlForms } from '@shortlink/common/object-store-url.ts';
-import type { RawValues } from '@shortlink/common/options.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import type { RawValues } from '@shortlink/common/config/options.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { variableOf } from '../../../config/load.ts';
 import type { ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
 import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';

@@ -16,7 +16,7 @@ import {
   salvageFlags,
   salvageText,
 } from '@shortlink/common/salvage/salvage-command.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { readCluster } from '../../client/read-cluster.ts';
 import { printResult } from '../../output/print-result.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, lists and deletes caches (`shortlink cache …`).
 import type { Cache } from '@shortlink/client/api.gen.ts';
-import { cacheLimits } from '@shortlink/common/cache-limits.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { formatOption } from '@shortlink/common/option-values.ts';
+import { formatOption } from '@shortlink/common/config/option-values.ts';
+import { cacheLimits } from '@shortlink/common/data/cache-limits.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';

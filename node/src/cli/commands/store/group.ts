@@ -4,7 +4,7 @@ import type { ConsumerGroup, OffsetReset } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { topicLimits } from '@shortlink/common/topic-limits.ts';
+import { topicLimits } from '@shortlink/common/data/topic-limits.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { ackFlags, apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';

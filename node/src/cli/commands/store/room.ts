@@ -4,7 +4,7 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
-import { counted } from '@shortlink/common/plural.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { printResult } from '../../output/print-result.ts';
 import { clusterTimeoutMs, untilStopped } from '../../output/until-stopped.ts';

@@ -5,7 +5,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
-import type { OptionTable } from '@shortlink/common/options.ts';
+import type { OptionTable } from '@shortlink/common/config/options.ts';
 import { ackFlags, ackOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { withIdempotencyKey } from '../../client/retry-advice.ts';
 import { printResult } from '../../output/print-result.ts';

@@ -3,7 +3,7 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { isPersonName } from '@shortlink/common/owner-names.ts';
+import { isPersonName } from '@shortlink/common/people/owner-names.ts';
 import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { codesOf } from '../../client/typed-codes.ts';
@@ -48,7 +48,7 @@ export const watchCommand = command({
     };
     if (Object.values(watched).every(({ length }) => length === 0))
       throw new CliError('usage', 'nothing to watch: specify CODE, --key, --prefix, --creator-id or --stream');
-    const { patternWarning } = await import('../../../services/watch/stream-pattern.ts');
+    const { patternWarning } = await import('../../../services/data/watch/stream-pattern.ts');
     for (const warning of flags.stream.flatMap((name) => patternWarning(name) ?? []))
       io.err(`shortlink: warning: ${warning}`);
     const { followChanges } = await import('../../client/watch-client.ts');

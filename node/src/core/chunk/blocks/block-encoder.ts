@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { WritableChunkModel } from '../../links/chunk/chunk-model.ts';
+import { encodeLinkBlock } from '../../links/chunk/link-block-encoder.ts';
+import type { WritableLinkModel } from '../../links/chunk/link-model.ts';
+import { trainLinkModel } from '../../links/chunk/train-link-model.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
 import { chooseDictionary } from '../format/choose-dictionary.ts';
 import type { ChunkParameters } from '../format/chunk-parameters.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import type { Compression } from '../format/frame.ts';
-import type { WritableChunkModel } from '../links/chunk-model.ts';
-import { encodeLinkBlock } from '../links/link-block-encoder.ts';
-import type { WritableLinkModel } from '../links/link-model.ts';
-import { trainLinkModel } from '../links/train-link-model.ts';
 import { encodeIndexBlock } from './index-block-encoder.ts';
 import { isIndexNamespace } from './index-row-parts.ts';
 import { encodeRowBlock, rowBlockPayload } from './row-block-encoder.ts';

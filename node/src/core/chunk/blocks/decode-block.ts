@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ChunkModel } from '../../links/chunk/chunk-model.ts';
+import { LinkBlock } from '../../links/chunk/link-block.ts';
 import { blockEncodings } from '../format/block.ts';
 import type { Block } from '../format/block.ts';
 import type { ChunkCodec } from '../format/chunk-codec.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 import { readFrame } from '../format/frame.ts';
-import type { ChunkModel } from '../links/chunk-model.ts';
-import { LinkBlock } from '../links/link-block.ts';
 import { IndexBlock } from './index-block.ts';
 import { RowBlock } from './row-block.ts';
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { decodeLinkLife } from '../../links/rows/link-row.ts';
 import { isIndexTombstone } from '../../statemachine/rows/index-row.ts';
 import { namespaces, revisionInCreatorIndex } from '../../statemachine/rows/keys.ts';
 import { decodeKvValue } from '../../statemachine/rows/kv-row.ts';
-import { decodeLinkLife } from '../../statemachine/rows/link-row.ts';
 import type { RowFacts } from '../format/chunk-row.ts';
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Selects the rows of a split's target from the chunks of its source.
 import { concatBytes } from '@shortlink/common/bytes.ts';
-import { inRange } from '../../statemachine/codes/code-space.ts';
-import { inheritedClicks } from '../../statemachine/rows/click-records.ts';
+import { inheritedClicks } from '../../links/clicks/rows/click-records.ts';
+import { inRange } from '../../links/codes/code-space.ts';
 import { generationNamespaces, namespaces } from '../../statemachine/rows/keys.ts';
 import { routingKeyInChunk, suffixBounds } from '../../statemachine/rows/row-owner.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';

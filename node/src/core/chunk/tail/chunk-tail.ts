@@ -2,11 +2,11 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { copyBytes } from '@shortlink/common/bytes.ts';
+import { decodeChunkModel } from '../../links/chunk/chunk-model.ts';
+import type { ChunkModel } from '../../links/chunk/chunk-model.ts';
 import type { ChunkCodec } from '../format/chunk-codec.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 import { hashKey } from '../format/key-hash.ts';
-import { decodeChunkModel } from '../links/chunk-model.ts';
-import type { ChunkModel } from '../links/chunk-model.ts';
 import { BlockIndex, copyBuffer } from './block-index.ts';
 import type { Allocate, BlockIndexData, FilterEntry } from './block-index.ts';
 import { decodeFooter, footerBytes, tailBytesOf } from './chunk-footer.ts';

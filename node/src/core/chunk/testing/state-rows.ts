@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
+import { encodeDeadLink, encodeLiveLink } from '../../links/rows/link-row.ts';
+import type { Link } from '../../links/rows/link.ts';
 import { encodeIndexRow, indexTombstone } from '../../statemachine/rows/index-row.ts';
 import { creatorIndexSuffix, expiryIndexSuffix, linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
 import type { Namespace } from '../../statemachine/rows/keys.ts';
 import { encodeKvValue } from '../../statemachine/rows/kv-row.ts';
-import { encodeDeadLink, encodeLiveLink } from '../../statemachine/rows/link-row.ts';
-import type { Link } from '../../statemachine/rows/link.ts';
 import { attributes } from '../../statemachine/testing/record-arbitraries.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import { sortedRows } from './chunks.ts';

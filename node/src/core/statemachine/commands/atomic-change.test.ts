@@ -2,8 +2,8 @@
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { changedLinks } from '../changed-links.ts';
-import { ownersNote } from '../reads/link-owners.ts';
+import { changedLinks } from '../../links/changed-links.ts';
+import { ownersNote } from '../../links/reads/link-owners.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeBatch } from '../rows/stream-batch.ts';
 import { createLink, dedup, deleteLink, kvDelete, kvPut, updateLink } from '../testing/commands.ts';

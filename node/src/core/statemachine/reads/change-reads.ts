@@ -17,10 +17,10 @@ import {
   writeOptionalNumber,
 } from '../rows/wire-fields.ts';
 import { decodeShardState } from '../state/shard-state.ts';
-import type { ChangedPoint } from './change-log.ts';
+import type { ChangedPoint } from './base/change-log.ts';
+import type { ReadContext, ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ChangedRow, ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './base/reads.ts';
 import { readChangedRows } from './changed-rows.ts';
-import type { ReadContext, ReadSpec, ResultSpec } from './read-spec.ts';
-import type { ChangedRow, ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
 
 export const changesRead: ReadSpec<ReadOpOf<'changes'>> = {
   number: 6,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it, vi } from 'vitest';
+import { ownersNote } from '../../links/reads/link-owners.ts';
 import type { Command } from '../commands/table.ts';
 import { streamBatchKey } from '../rows/stream-keys.ts';
 import type { HotTier } from '../state/generations.ts';
@@ -9,7 +10,6 @@ import { createLink, createLinks, deleteLink, updateLink } from '../testing/comm
 import { retireOldest } from '../testing/lifecycle.ts';
 import { TestShard } from '../testing/test-shard.ts';
 import { ChangedPoints } from './changed-points.ts';
-import { ownersNote } from './link-owners.ts';
 
 function tierOf({ memory, scope, state }: TestShard): HotTier {
   return { reader: memory, scope, generations: state.generations };

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects the links and keys that log entries may have changed, optionally with the links' creators.
 import { copyBytes } from '@shortlink/common/bytes.ts';
+import type { LinkOwner } from '../../links/commands/note-owners.ts';
+import { existingLinksOf, isLinkChange, ownersNamedBy } from '../../links/reads/link-owners.ts';
+import { decodeLinkRow } from '../../links/rows/link-row.ts';
 import { flattenCommands } from '../commands/flatten-commands.ts';
-import type { LinkOwner } from '../commands/links/note-owners.ts';
 import { specOf } from '../commands/table.ts';
 import type { Command } from '../commands/table.ts';
 import { linkSuffix, namespaces } from '../rows/keys.ts';
 import type { PointRow } from '../rows/keys.ts';
-import { decodeLinkRow } from '../rows/link-row.ts';
 import { pointId } from '../rows/point-id.ts';
 import { hotGetMany } from '../state/generations.ts';
 import type { HotTier } from '../state/generations.ts';
-import type { ChangedPoint } from './change-log.ts';
-import { existingLinksOf, isLinkChange, ownersNamedBy } from './link-owners.ts';
+import type { ChangedPoint } from './base/change-log.ts';
 
 const recordCommands = new Set<Command['type']>(['addCounts', 'appendClicks', 'foldClicks', 'recordEvents']);
 

@@ -5,7 +5,7 @@ import { namespaces, shardStateKey } from '../rows/keys.ts';
 import { encodeShardState } from '../state/shard-state.ts';
 import { kvPut } from '../testing/commands.ts';
 import { TestShard } from '../testing/test-shard.ts';
-import type { ChangeLog } from './change-log.ts';
+import type { ChangeLog } from './base/change-log.ts';
 import { executeRead } from './execute-read.ts';
 
 /**

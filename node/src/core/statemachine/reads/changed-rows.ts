@@ -3,13 +3,13 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { attributeBytes } from '@shortlink/common/link-attributes.ts';
+import { attributeBytes } from '@shortlink/common/links/link-attributes.ts';
 import { namespaces } from '../rows/keys.ts';
 import type { PointRow } from '../rows/keys.ts';
 import { pointId } from '../rows/point-id.ts';
 import { nameOfHead } from '../rows/stream-keys.ts';
-import type { ChangedPoint, ChangeLog } from './change-log.ts';
-import type { ChangedRow, ReadOp, ReadResult } from './reads.ts';
+import type { ChangedPoint, ChangeLog } from './base/change-log.ts';
+import type { ChangedRow, ReadOp, ReadResult } from './base/reads.ts';
 
 export interface RowSource {
   readonly log: ChangeLog;

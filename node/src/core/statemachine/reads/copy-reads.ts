@@ -16,9 +16,9 @@ import {
   writeOptionalNumber,
 } from '../rows/wire-fields.ts';
 import { decodeShardState, encodeShardState } from '../state/shard-state.ts';
+import type { ReadContext, ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ReadOpOf, ReadResultOf, TouchedByLog, WantedRows } from './base/reads.ts';
 import { readCopies } from './read-copies.ts';
-import type { ReadContext, ReadSpec, ResultSpec } from './read-spec.ts';
-import type { ReadOpOf, ReadResultOf, TouchedByLog, WantedRows } from './reads.ts';
 
 const wantedKinds = ['row', 'range', 'tail'] as const;
 /** Added to the number of the kind. */

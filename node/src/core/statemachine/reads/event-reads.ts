@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the read of a page of a shard's events, in the order of their positions (`eventPosition`).
+import { eventTypes } from '@shortlink/common/admin/audit-events.ts';
 import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
-import { eventTypes } from '@shortlink/common/events.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { clickIndexPrefix, decodeEvent, encodeEvent } from '../rows/event-row.ts';
 import { getUint64, namespaces } from '../rows/keys.ts';
@@ -18,11 +18,11 @@ import {
 } from '../rows/wire-fields.ts';
 import { mergePages } from '../state/generations.ts';
 import type { HotPage, HotScan } from '../state/generations.ts';
-import { matchesEvent, noEvents, rangesOf } from './event-page.ts';
-import type { EventsRead, EventsResult } from './event-page.ts';
-import type { ReadSpec, ResultSpec } from './read-spec.ts';
-import { scanRows } from './tiers.ts';
-import type { Tiers } from './tiers.ts';
+import { matchesEvent, noEvents, rangesOf } from './base/event-page.ts';
+import type { EventsRead, EventsResult } from './base/event-page.ts';
+import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
+import { scanRows } from './base/tiers.ts';
+import type { Tiers } from './base/tiers.ts';
 
 export const eventsRead: ReadSpec<EventsRead> = {
   number: 70,

@@ -8,7 +8,7 @@ import type { Namespace } from '../rows/keys.ts';
 import { createLink, deleteLink, kvDelete, kvPut, linkOf, updateLink } from '../testing/commands.ts';
 import { retireOldest } from '../testing/lifecycle.ts';
 import { TestShard } from '../testing/test-shard.ts';
-import type { ReadOp } from './reads.ts';
+import type { ReadOp } from './base/reads.ts';
 
 type RangeOp = Extract<ReadOp, { type: 'kvRange' }>;
 

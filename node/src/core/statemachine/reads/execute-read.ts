@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ColdOverlay } from './cold-overlay.ts';
-import type { ReadContext } from './read-spec.ts';
-import type { ReadOp, ReadResult } from './reads.ts';
+import { ColdOverlay } from './base/cold-overlay.ts';
+import type { ReadContext } from './base/read-spec.ts';
+import type { ReadOp, ReadResult } from './base/reads.ts';
+import type { Tiers } from './base/tiers.ts';
 import { specOfRead } from './table.ts';
-import type { Tiers } from './tiers.ts';
 
 /**
  * Executes a read against RocksDB and chunks. The result is valid only if `context.cold` has no missing lookups

@@ -12,9 +12,9 @@ import {
   writeList,
   writeOptional,
 } from '../rows/wire-fields.ts';
+import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { KvRow, ReadOpOf, ReadResultOf } from './base/reads.ts';
 import { readKey, readRange } from './read-range.ts';
-import type { ReadSpec, ResultSpec } from './read-spec.ts';
-import type { KvRow, ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const kvGetRead: ReadSpec<ReadOpOf<'kvGet'>> = {
   number: 3,

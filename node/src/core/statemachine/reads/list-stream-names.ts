@@ -5,10 +5,10 @@ import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeKvValue } from '../rows/kv-row.ts';
 import { earliestEndMs, isReservedName, reservedPrefix } from '../rows/stream-index.ts';
+import type { ReadOp, ReadResult } from './base/reads.ts';
+import { scanRows } from './base/tiers.ts';
+import type { Tiers } from './base/tiers.ts';
 import { readStream } from './read-stream.ts';
-import type { ReadOp, ReadResult } from './reads.ts';
-import { scanRows } from './tiers.ts';
-import type { Tiers } from './tiers.ts';
 
 const pageMaxRows = 1000;
 /**

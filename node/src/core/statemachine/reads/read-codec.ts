@@ -3,7 +3,7 @@
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { expectVersion } from '../rows/wire-fields.ts';
-import type { ReadOp, ReadResult } from './reads.ts';
+import type { ReadOp, ReadResult } from './base/reads.ts';
 import { readSpecsByNumber, resultSpecsByNumber, specOfRead, specOfResult } from './table.ts';
 
 const formatVersion = 1;

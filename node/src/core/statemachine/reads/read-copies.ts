@@ -7,9 +7,9 @@ import { decodeKvValue } from '../rows/kv-row.ts';
 import { hotScan } from '../state/generations.ts';
 import type { HotPage, HotScan } from '../state/generations.ts';
 import type { ShardState } from '../state/shard-state.ts';
-import type { ReadResultOf, WantedRows } from './reads.ts';
-import { getRow, scanRows } from './tiers.ts';
-import type { Tiers } from './tiers.ts';
+import type { ReadResultOf, WantedRows } from './base/reads.ts';
+import { getRow, scanRows } from './base/tiers.ts';
+import type { Tiers } from './base/tiers.ts';
 
 /**
  * The maximum number of rows per response. Each response becomes one log entry, and applying this many rows blocks the

@@ -4,9 +4,9 @@ import { compareBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeKvValue } from '../rows/kv-row.ts';
-import type { KvRow, RangePage, ReadOp } from './reads.ts';
-import { getRow, scanRows } from './tiers.ts';
-import type { Tiers } from './tiers.ts';
+import type { KvRow, RangePage, ReadOp } from './base/reads.ts';
+import { getRow, scanRows } from './base/tiers.ts';
+import type { Tiers } from './base/tiers.ts';
 
 /**
  * The maximum number of scans per page. A range with many tombstones can need several. Each scan costs a round of cold

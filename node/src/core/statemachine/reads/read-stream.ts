@@ -11,9 +11,9 @@ import { hotScan, mergePages } from '../state/generations.ts';
 import type { HotPage, HotScan } from '../state/generations.ts';
 import { decodeShardState } from '../state/shard-state.ts';
 import type { StateRow } from '../state/state-reader.ts';
-import type { BatchRow, ReadOp, ReadResult } from './reads.ts';
-import { getRow, scanKnownRows } from './tiers.ts';
-import type { Tiers } from './tiers.ts';
+import type { BatchRow, ReadOp, ReadResult } from './base/reads.ts';
+import { getRow, scanKnownRows } from './base/tiers.ts';
+import type { Tiers } from './base/tiers.ts';
 
 const pageMaxRows = 1000;
 

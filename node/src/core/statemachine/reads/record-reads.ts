@@ -15,10 +15,10 @@ import {
   writeOptionalNumber,
 } from '../rows/wire-fields.ts';
 import type { HotScan } from '../state/generations.ts';
-import type { ReadContext, ReadSpec, ResultSpec } from './read-spec.ts';
-import type { ReadOpOf, ReadResultOf, RecordEntry } from './reads.ts';
-import { getRow, scanRows } from './tiers.ts';
-import type { Tiers } from './tiers.ts';
+import type { ReadContext, ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ReadOpOf, ReadResultOf, RecordEntry } from './base/reads.ts';
+import { getRow, scanRows } from './base/tiers.ts';
+import type { Tiers } from './base/tiers.ts';
 
 export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
   number: 11,

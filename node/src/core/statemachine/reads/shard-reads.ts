@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the read of a shard's generations and chunks, and the results that several reads share.
 import { readLifecycleView, writeLifecycleView } from '../../lifecycle/view-codec.ts';
+import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ReadOpOf, ReadResultOf } from './base/reads.ts';
 import { readLifecycle } from './read-lifecycle.ts';
-import type { ReadSpec, ResultSpec } from './read-spec.ts';
-import type { ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const lifecycleRead: ReadSpec<ReadOpOf<'lifecycle'>> = {
   number: 5,

@@ -13,10 +13,10 @@ import {
   writeOptional,
   writeOptionalNumber,
 } from '../rows/wire-fields.ts';
+import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ReadOpOf, ReadResultOf } from './base/reads.ts';
 import { listStreams } from './list-stream-names.ts';
-import type { ReadSpec, ResultSpec } from './read-spec.ts';
 import { readStream } from './read-stream.ts';
-import type { ReadOpOf, ReadResultOf } from './reads.ts';
 
 export const streamRead: ReadSpec<ReadOpOf<'stream'>> = {
   number: 7,

@@ -1,19 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists all reads and results. To add one, declare its type in `reads.ts`, write its `ReadSpec`, and add a line here.
 import { assert } from '@shortlink/common/assert.ts';
-import {
-  changedRowsRead,
-  changedRowsResult,
-  changesRead,
-  changesResult,
-  entryChecksumRead,
-  entryChecksumResult,
-} from './change-reads.ts';
-import { copyRowsRead, copyRowsResult, copyStateRead, copyStateResult } from './copy-reads.ts';
-import { eventsRead, eventsResult } from './event-reads.ts';
-import { linkHistoryRead, linkHistoryResult, trashRead, trashResult } from './history-reads.ts';
-import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './kv-reads.ts';
-import { linkRangeRead, linkRangeResult } from './link-range-reads.ts';
+import { linkHistoryRead, linkHistoryResult, trashRead, trashResult } from '../../links/reads/history-reads.ts';
+import { linkRangeRead, linkRangeResult } from '../../links/reads/link-range-reads.ts';
 import {
   goneResult,
   linkBlockRead,
@@ -25,9 +14,20 @@ import {
   linksRead,
   linksResult,
   linkVisitRead,
-} from './link-reads.ts';
-import type { ReadSpec, ResultSpec } from './read-spec.ts';
-import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './reads.ts';
+} from '../../links/reads/link-reads.ts';
+import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './base/reads.ts';
+import {
+  changedRowsRead,
+  changedRowsResult,
+  changesRead,
+  changesResult,
+  entryChecksumRead,
+  entryChecksumResult,
+} from './change-reads.ts';
+import { copyRowsRead, copyRowsResult, copyStateRead, copyStateResult } from './copy-reads.ts';
+import { eventsRead, eventsResult } from './event-reads.ts';
+import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './kv-reads.ts';
 import { recordRangeRead, recordRead, recordsRead, recordsResult, storedRecordsRead } from './record-reads.ts';
 import { coldResult, lifecycleRead, lifecycleResult, movedResult, notFoundResult } from './shard-reads.ts';
 import { streamRead, streamReadResult, streamsRead, streamsResult } from './stream-reads.ts';

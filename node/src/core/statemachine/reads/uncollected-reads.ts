@@ -6,9 +6,9 @@ import { limits } from '@shortlink/common/limits.ts';
 import { decodeIndexRow } from '../rows/index-row.ts';
 import { expiryIndexSuffix, namespaces } from '../rows/keys.ts';
 import { readList, readOptional, writeList, writeOptional } from '../rows/wire-fields.ts';
-import type { ReadSpec, ResultSpec } from './read-spec.ts';
-import type { ReadOpOf, ReadResultOf } from './reads.ts';
-import { scanRows } from './tiers.ts';
+import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ReadOpOf, ReadResultOf } from './base/reads.ts';
+import { scanRows } from './base/tiers.ts';
 
 const indexScanRows = 1000;
 

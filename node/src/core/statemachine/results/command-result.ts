@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { IgnoreReason } from '../../lifecycle/transitions.ts';
-import type { DeadReason, Link } from '../rows/link.ts';
+import type { DeadReason, Link } from '../../links/rows/link.ts';
 import type { StreamResult } from './stream-result.ts';
 
 /** The result of `createLinks`, without the fields that are already in the command. */

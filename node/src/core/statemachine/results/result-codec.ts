@@ -4,7 +4,7 @@ import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { readTexts, writeTexts } from '../../lifecycle/fields-codec.ts';
 import { ignoreReasons } from '../../lifecycle/transitions.ts';
-import { readDeadReason, readLink, writeDeadReason, writeLink } from '../rows/link.ts';
+import { readDeadReason, readLink, writeDeadReason, writeLink } from '../../links/rows/link.ts';
 import { expectVersion, readFlag, readName, writeFlag } from '../rows/wire-fields.ts';
 import { kvWriteVerdicts, notCreatedReasons } from './command-result.ts';
 import type { CommandResult, CreatedLinks, KvWriteOutcome, LinkNotCreated, SingleResult } from './command-result.ts';

@@ -2,14 +2,14 @@
 // Encodes the events of the audit log (docs/spec/row-format.md). An event is an expiring record with the routing key of
 // its link. An index holds a copy of each event in time order, so that reading a page is one sequential scan.
 // The events of clicks follow all others, both among a link's records and in the index, so that other reads skip them.
+import { eventTypes, isLinkEvent } from '@shortlink/common/admin/audit-events.ts';
+import type { EventType } from '@shortlink/common/admin/audit-events.ts';
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, newBytes } from '@shortlink/common/bytes.ts';
-import { eventTypes, isLinkEvent } from '@shortlink/common/events.ts';
-import type { EventType } from '@shortlink/common/events.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import type { Destination } from '@shortlink/common/link-destinations.ts';
-import { hashOfText } from './click-records.ts';
+import type { Destination } from '@shortlink/common/links/link-destinations.ts';
+import { hashOfText } from './hash-of-text.ts';
 import { setUint64 } from './keys.ts';
 import { recordSuffix } from './record-row.ts';
 import { readList, readName, readOptional, writeList, writeOptional } from './wire-fields.ts';

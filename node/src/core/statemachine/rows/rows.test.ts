@@ -3,12 +3,12 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { decodeLinkRow, encodeDeadLink, encodeLiveLink, isExpired } from '../../links/rows/link-row.ts';
+import type { Link } from '../../links/rows/link.ts';
 import { decodeShardState, encodeShardState, initialShardState, newGeneration } from '../state/shard-state.ts';
 import * as arbitraries from '../testing/arbitraries.ts';
 import { decodeIndexRow, encodeIndexRow, indexTombstone } from './index-row.ts';
 import { decodeKvValue, encodeKvValue } from './kv-row.ts';
-import { decodeLinkRow, encodeDeadLink, encodeLiveLink, isExpired } from './link-row.ts';
-import type { Link } from './link.ts';
 
 const halfSafe = fc.integer({ min: 0, max: 2 ** 52 });
 const storedLink: fc.Arbitrary<Link> = fc

@@ -4,15 +4,15 @@
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { emptyBytes, fitsUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { bucketMs, seriesEndMs } from '@shortlink/common/data/series.ts';
+import type { Resolution } from '@shortlink/common/data/series.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { bucketMs, seriesEndMs } from '@shortlink/common/series.ts';
-import type { Resolution } from '@shortlink/common/series.ts';
 import type { ClickPosition } from './click-position.ts';
 import { readClickPosition, writeClickPosition } from './click-position.ts';
 import { recordSuffix } from './record-row.ts';
 import { expectVersion, readOptionalNumber, writeOptionalNumber } from './wire-fields.ts';
 
-export type { Resolution } from '@shortlink/common/series.ts';
+export type { Resolution } from '@shortlink/common/data/series.ts';
 
 export type Sums = ReadonlyMap<string, number>;
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { ignoreReasons } from '../../lifecycle/transitions.ts';
+import type { Link } from '../../links/rows/link.ts';
 import { actorsOf } from '../commands/base/actors.ts';
 import type { Command } from '../commands/table.ts';
-import type { KvRow, ReadOp, ReadResult } from '../reads/reads.ts';
+import type { KvRow, ReadOp, ReadResult } from '../reads/base/reads.ts';
 import { kvWriteVerdicts } from '../results/command-result.ts';
 import type { CommandResult, SingleResult } from '../results/command-result.ts';
 import { pointNamespaces } from '../rows/keys.ts';
 import type { PointRow } from '../rows/keys.ts';
-import type { Link } from '../rows/link.ts';
 import { newLinkRows, packCodes } from './commands.ts';
 import { attributes, extension, recordCommand, recordRead, recordResult } from './record-arbitraries.ts';
 import { seriesCommand } from './series-arbitraries.ts';

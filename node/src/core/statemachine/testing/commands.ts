@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { codeAt } from '../codes/code-list.ts';
+import { codeAt } from '../../links/codes/code-list.ts';
+import type { CreateLink } from '../../links/commands/create-link.ts';
+import type { CreateLinks } from '../../links/commands/create-links.ts';
+import type { DeleteLink } from '../../links/commands/delete-link.ts';
+import type { UpdateLink } from '../../links/commands/update-link.ts';
+import type { Link } from '../../links/rows/link.ts';
+import { writeNewLink } from '../../links/rows/new-link-rows.ts';
+import type { NewLinkFields } from '../../links/rows/new-link-rows.ts';
 import type { Dedup } from '../commands/base/dedup.ts';
 import type { KvBatch, KvOperation } from '../commands/kv/kv-batch.ts';
 import type { KvDelete } from '../commands/kv/kv-delete.ts';
 import type { KvPut } from '../commands/kv/kv-put.ts';
 import type { KvWrites } from '../commands/kv/kv-writes.ts';
-import type { CreateLink } from '../commands/links/create-link.ts';
-import type { CreateLinks } from '../commands/links/create-links.ts';
-import type { DeleteLink } from '../commands/links/delete-link.ts';
-import type { UpdateLink } from '../commands/links/update-link.ts';
 import type { CommandResult } from '../results/command-result.ts';
-import type { Link } from '../rows/link.ts';
-import { writeNewLink } from '../rows/new-link-rows.ts';
-import type { NewLinkFields } from '../rows/new-link-rows.ts';
 
 let minted = 0;
 

@@ -3,7 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, concatBytes, toHex } from '@shortlink/common/bytes.ts';
 import { candidateOf } from '../../lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../lifecycle/chunk-set.ts';
-import type { ColdFound, ColdNeed } from '../reads/cold-overlay.ts';
+import type { ColdFound, ColdNeed } from '../reads/base/cold-overlay.ts';
 import type { Namespace } from '../rows/keys.ts';
 import { mergePages } from '../state/generations.ts';
 import type { HotPage, HotScan } from '../state/generations.ts';

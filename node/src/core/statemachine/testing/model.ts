@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { fromUtf8, toHex } from '@shortlink/common/bytes.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
+import type { CreateLink } from '../../links/commands/create-link.ts';
+import type { CreateLinks } from '../../links/commands/create-links.ts';
+import type { DeleteLink } from '../../links/commands/delete-link.ts';
+import type { UpdateLink } from '../../links/commands/update-link.ts';
+import type { Link } from '../../links/rows/link.ts';
+import { NewLinkReader } from '../../links/rows/new-link-rows.ts';
+import type { NewLinkFields } from '../../links/rows/new-link-rows.ts';
 import { expiredLinkLevel } from '../../stored-levels.ts';
-import type { CreateLink } from '../commands/links/create-link.ts';
-import type { CreateLinks } from '../commands/links/create-links.ts';
-import type { DeleteLink } from '../commands/links/delete-link.ts';
-import type { UpdateLink } from '../commands/links/update-link.ts';
 import type { CommandResult, LinkNotCreated } from '../results/command-result.ts';
-import type { Link } from '../rows/link.ts';
-import { NewLinkReader } from '../rows/new-link-rows.ts';
-import type { NewLinkFields } from '../rows/new-link-rows.ts';
 import type { HistoryCommand } from './histories.ts';
 
 interface ModelKey {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Generates link attributes, as well as commands and read operations for records and link history.
-import { eventTypes } from '@shortlink/common/events.ts';
-import { attributesOf, mapBooleanOptions } from '@shortlink/common/link-attributes.ts';
-import type { LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import { eventTypes } from '@shortlink/common/admin/audit-events.ts';
+import { attributesOf, mapBooleanOptions } from '@shortlink/common/links/link-attributes.ts';
+import type { LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
 import fc from 'fast-check';
+import type { Link } from '../../links/rows/link.ts';
 import type { Command } from '../commands/table.ts';
-import type { ReadOp, ReadResult } from '../reads/reads.ts';
-import type { Link } from '../rows/link.ts';
+import type { ReadOp, ReadResult } from '../reads/base/reads.ts';
 import { recordSuffix } from '../rows/record-row.ts';
 
 const number = fc.oneof(fc.nat(), fc.maxSafeNat());

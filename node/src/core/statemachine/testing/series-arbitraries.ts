@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Generates the state machine commands that operate on series.
-import { bucketMs, resolutions } from '@shortlink/common/series.ts';
+import { bucketMs, resolutions } from '@shortlink/common/data/series.ts';
 import fc from 'fast-check';
 import type { Command } from '../commands/table.ts';
 import { recordSuffix } from '../rows/record-row.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { problemIf } from '@shortlink/common/health-states.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { damageOfBytes } from '../../recovery/backup/damage.ts';

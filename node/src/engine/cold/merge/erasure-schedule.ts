@@ -7,13 +7,13 @@ import { bytesOf } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { Erasure } from '../../../core/lifecycle/plan-merges.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
+import { findPurgedLinks } from '../../links/find-purged-links.ts';
 import { BackgroundWork } from '../base/background-work.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import type { ShardWatch, WatchedShard } from '../base/shard-watch.ts';
 import { findDeadMessages, mayHaveStreams } from './find-dead-messages.ts';
 import { findExpiredEvents } from './find-expired-events.ts';
-import { findPurgedLinks } from './find-purged-links.ts';
 import { oldChunks } from './old-chunks.ts';
 
 /** Timing derived from `streams.eraseWithinMs`, after allowing for upload and garbage collection delays. */

@@ -12,7 +12,7 @@ import { parseStreamKey } from '../../../core/statemachine/rows/stream-keys.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import type { WatchedShard } from '../base/shard-watch.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
-import { rowsOfRun } from './rows-of-chunk.ts';
+import { rowsOfRun } from '../read/rows-of-chunk.ts';
 
 export interface DeadMessages {
   /**

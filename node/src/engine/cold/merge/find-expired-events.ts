@@ -6,7 +6,7 @@ import { clickIndexPrefix, decodeEvent } from '../../../core/statemachine/rows/e
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { rowsOfChunk } from './rows-of-chunk.ts';
+import { rowsOfChunk } from '../read/rows-of-chunk.ts';
 
 const firstClickKey = Uint8Array.of(namespaces.eventByTime, ...clickIndexPrefix);
 /** Each range of the index is in time order. */

@@ -15,7 +15,7 @@ import type { ChunkRecord, DroppedRows, MergeRecord } from '../../../core/lifecy
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { headKeyOf, parseStreamKey } from '../../../core/statemachine/rows/stream-keys.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
-import { rangesFrom, rowsOfRun } from './rows-of-chunk.ts';
+import { rangesFrom, rowsOfRun } from '../read/rows-of-chunk.ts';
 
 /** The merge has ended or was reassigned to another node, so this node's work on it is obsolete. */
 export class MergeStoppedError extends Error {

@@ -6,7 +6,7 @@ import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
 import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
-import type { ColdFound, ColdNeed } from '../../../core/statemachine/reads/cold-overlay.ts';
+import type { ColdFound, ColdNeed } from '../../../core/statemachine/reads/base/cold-overlay.ts';
 import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { mergePages } from '../../../core/statemachine/state/generations.ts';
 import type { HotPage } from '../../../core/statemachine/state/generations.ts';

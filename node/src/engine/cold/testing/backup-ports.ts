@@ -3,7 +3,7 @@ import type { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
 import { SimObjectStore } from '../../../../sim/object-store/sim-object-store.ts';
 import { zlibChunkCodec } from '../../../adapters/system/zlib-chunk-codec.ts';
-import { newBackupRecord } from '../../../services/admin/backup-record.ts';
+import { newBackupRecord } from '../../../services/admin/cluster/backup-record.ts';
 import { ShardsClient } from '../../client/shards-client.ts';
 import type { BackupPorts } from '../../recovery/backup/jobs/backup-ports.ts';
 

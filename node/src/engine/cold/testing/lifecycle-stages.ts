@@ -6,7 +6,7 @@ import { candidatesMax } from '../../../core/lifecycle/chunk-set.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import type { LifecycleRecords } from '../../../core/lifecycle/view.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
-import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
+import type { ReadOp } from '../../../core/statemachine/reads/base/reads.ts';
 import type { EngineConfig } from '../../contract/engine-config.ts';
 import type { Replica } from '../../host/replica.ts';
 import { create, readMany, write } from '../../testing/engine-client.ts';

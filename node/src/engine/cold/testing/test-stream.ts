@@ -4,8 +4,8 @@ import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../../core/statemachine/results/stream-result.ts';
 import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts';
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
-import { pageOf } from '../../../services/streams/stream-page.ts';
-import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import { pageOf } from '../../../services/data/streams/stream-page.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
 import { engineAt, readOne, write } from '../../testing/engine-client.ts';
 import type { ChunkCluster } from './chunk-cluster.ts';
 

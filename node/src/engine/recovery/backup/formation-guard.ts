@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prevents an empty cluster from forming where another cluster's data is stored. Such a cluster is usually started by
 // mistake after a disaster. It would reuse the codes of the lost links, and its backups would become the newest ones.
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import type { FormationGuard } from '../../../ports/formation-guard.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { problemIf } from '@shortlink/common/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { noFaults } from '../../../../sim/object-store/object-faults.ts';

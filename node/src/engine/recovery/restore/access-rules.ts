@@ -2,9 +2,9 @@
 // Decides what remains of a key, person, team or shared report, given its restored and its newer version. A rule returns
 // the restored version itself if nothing was withdrawn, and never gives more access than the newer version does.
 // The types name only the stored fields that the rules read. All other fields are preserved.
-import { includesRole } from '@shortlink/common/included-roles.ts';
-import { roles } from '@shortlink/common/roles.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import { includesRole } from '@shortlink/common/people/included-roles.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
 
 export interface Key {

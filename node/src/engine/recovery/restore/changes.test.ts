@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
+import { encodeFormerDestinations, formerDestinationsKey } from '../../../core/links/rows/former-destinations.ts';
 import type { AtomicChange, ChangePart } from '../../../core/statemachine/commands/atomic-change.ts';
-import {
-  encodeFormerDestinations,
-  formerDestinationsKey,
-} from '../../../core/statemachine/rows/former-destinations.ts';
 import { dedup, kvPut, updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { appendStream } from '../../../core/statemachine/testing/stream-commands.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the links that a restore has recovered, so that the user can recognize a wrong or empty source.
+import { decodeLinkLife } from '../../../core/links/rows/link-row.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
-import { decodeLinkLife } from '../../../core/statemachine/rows/link-row.ts';
 import { damageIn } from '../backup/damage.ts';
 import { openReader } from './hot-rows.ts';
 import type { StoredShard } from './read-backup.ts';

@@ -3,8 +3,8 @@
 // backup in a store may belong to an empty installation, a rehearsal or a clone, so it is chosen only if it has
 // replaced all the others.
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { counted } from '@shortlink/common/plural.ts';
-import { sizeText } from '@shortlink/common/size-text.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
+import { sizeText } from '@shortlink/common/text/size-text.ts';
 import { headsOf, isInHistory } from '../../../core/backup/backup-heads.ts';
 import type { BackupEntry } from '../../../core/backup/backup-heads.ts';
 import type { DamagedObject } from '../../../core/backup/backup-state.ts';

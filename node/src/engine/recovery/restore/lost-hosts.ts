@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the hosts that were assigned after a restored state. An unknown host serves the default domain, so the URLs that
 // were printed with such a host would open other links. The restored cluster therefore retires it.
-import { defaultDomain, findDomain, hostsOf } from '@shortlink/common/domains.ts';
+import { defaultDomain, findDomain, hostsOf } from '@shortlink/common/links/domains.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { retiredHostsOf } from '../../../core/cluster/retired-hosts.ts';

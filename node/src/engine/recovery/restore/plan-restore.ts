@@ -6,7 +6,7 @@
 // other store or the old volume. If the user has not chosen a store, the latest backup takes the place of a lost or
 // damaged state, provided that this loses nothing more. In any other case in which a backup may have more than that state,
 // the restore stops until the user chooses.
-import { latestBackup } from '@shortlink/common/backup-name.ts';
+import { latestBackup } from '@shortlink/common/admin/backup-name.ts';
 import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
 import { checkpointPrefix, checkpointRowsPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';

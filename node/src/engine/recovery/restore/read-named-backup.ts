@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a named backup, for a restore that uses only the backup store.
-import { latestBackup } from '@shortlink/common/backup-name.ts';
+import { latestBackup } from '@shortlink/common/admin/backup-name.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';

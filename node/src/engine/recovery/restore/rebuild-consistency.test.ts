@@ -6,7 +6,7 @@ import type { ObjectFault } from '../../../../sim/object-store/object-faults.ts'
 import { SimRandom } from '../../../../sim/world/sim-random.ts';
 import { checkpointPrefix, sequenceOfName, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
-import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
+import type { ReadOp } from '../../../core/statemachine/reads/base/reads.ts';
 import type { CommandResult } from '../../../core/statemachine/results/command-result.ts';
 import { getDocument, listSequence } from '../../cold/object-store/documents.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';

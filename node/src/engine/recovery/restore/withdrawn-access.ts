@@ -4,14 +4,14 @@
 // A revocation often deletes a record without a trace, so a record that a newer state lacks counts as revoked. The exception
 // is a state of another history that never had the record, which shows in its lack of earlier links or audit events.
 import { compareBytes, fromUtf8, toHex, utf8 } from '@shortlink/common/bytes.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
+import { bareIssuer, emailAddress, normalAddress, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import { bareIssuer, emailAddress, normalAddress, userPrefix } from '@shortlink/common/user-ids.ts';
 import { readShape } from '../../../core/cluster/map-codec.ts';
+import { decodeLinkRow, linkIn } from '../../../core/links/rows/link-row.ts';
 import { afterPurge, decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { decodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
-import { decodeLinkRow, linkIn } from '../../../core/statemachine/rows/link-row.ts';
 import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
 import {

@@ -4,10 +4,9 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes, equalBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { afterPurge, decodeEvent, encodeEvent } from '../../../core/statemachine/rows/event-row.ts';
-import { individualCause, withBlock } from '../../../core/statemachine/rows/link-block.ts';
-import { encodeHistory, versionsOf } from '../../../core/statemachine/rows/link-history.ts';
-import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
+import { individualCause, withBlock } from '../../../core/links/rows/blocked-link.ts';
+import { encodeHistory, versionsOf } from '../../../core/links/rows/link-history.ts';
+import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 import {
   decodeLinkRow,
   encodeLinkRow,
@@ -16,10 +15,11 @@ import {
   keptRow,
   linkIn,
   revisionOf,
-} from '../../../core/statemachine/rows/link-row.ts';
-import type { LinkRow } from '../../../core/statemachine/rows/link-row.ts';
-import { encodeVisitCount, visitsOf } from '../../../core/statemachine/rows/link-visits.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+} from '../../../core/links/rows/link-row.ts';
+import type { LinkRow } from '../../../core/links/rows/link-row.ts';
+import { encodeVisitCount, visitsOf } from '../../../core/links/rows/link-visits.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
+import { afterPurge, decodeEvent, encodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind, RecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';

@@ -9,7 +9,7 @@ import type { ReshardingPlan } from '../../../core/cluster/meta-commands.ts';
 import type { FullLifecycle } from '../../../core/lifecycle/object-status.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
-import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/reads.ts';
+import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/base/reads.ts';
 import { specOfRead } from '../../../core/statemachine/reads/table.ts';
 import type { CommandResult } from '../../../core/statemachine/results/command-result.ts';
 import type { AdminRequest, AdminResponse } from '../../../ports/admin.ts';

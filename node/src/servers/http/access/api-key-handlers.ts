@@ -4,7 +4,7 @@ import type { Json } from '@shortlink/api/operation.ts';
 import type { apiKey, apiKeyOperations, newApiKey } from '@shortlink/api/resources/access.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { creatorIdOf, looksLikeUser } from '@shortlink/common/user-ids.ts';
+import { creatorIdOf, looksLikeUser } from '@shortlink/common/people/user-ids.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { apiKeyPrefix } from '../../../services/people/api-keys.ts';
 import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/people/api-keys.ts';

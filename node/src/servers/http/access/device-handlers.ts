@@ -4,7 +4,7 @@ import type { deviceOperations } from '@shortlink/api/resources/invitations.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { requirePerson } from '../../../services/people/people.ts';
 import { remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
 import { signOutEverywhere } from '../../../services/people/user-lifecycle.ts';
@@ -38,7 +38,7 @@ export function deviceHandlers(stores: PeopleServices): Handlers<typeof deviceOp
       const { userId, sessionId } = ownSession(context);
       const records = await sessionsOf(userId, context);
       // The classifier is large, and this thread rarely needs it.
-      const { classifyUserAgent } = await import('../../../services/visitors/user-agent.ts');
+      const { classifyUserAgent } = await import('../../../services/analytics/visitors/user-agent.ts');
       const listed = records.map(({ id, value: { userAgent = '', createdAtMs }, expiresAtMs }) => {
         const { browser, system: os } = classifyUserAgent(userAgent);
         const createdAt = createdAtMs === undefined ? undefined : formatTimestamp(createdAtMs);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { includesRole } from '@shortlink/common/included-roles.ts';
-import { roles } from '@shortlink/common/roles.ts';
+import { includesRole } from '@shortlink/common/people/included-roles.ts';
+import { roles } from '@shortlink/common/people/roles.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { dayMs, email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
 

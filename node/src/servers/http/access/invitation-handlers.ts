@@ -5,8 +5,8 @@ import type { invitation, invitationOperations } from '@shortlink/api/resources/
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { invitationUrl } from '@shortlink/common/invitation-url.ts';
-import { userIdOf, userPrefix } from '@shortlink/common/user-ids.ts';
+import { invitationUrl } from '@shortlink/common/people/invitation-url.ts';
+import { userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import type { IssuedInvitation } from '../../../services/people/invitations.ts';
 import { describePerson } from '../../../services/people/people.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';

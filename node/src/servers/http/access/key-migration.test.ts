@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The migration of the keys and invited people of earlier releases. compat/released-people.e2e.ts uses recorded volumes.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { describe, expect, test, vi } from 'vitest';
 import type { NewApiKey } from '../../../services/people/api-keys.ts';
 import { migrateKeys } from '../../../services/people/key-migration.ts';

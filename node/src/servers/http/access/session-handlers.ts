@@ -5,7 +5,7 @@ import type { session, sessionOperations } from '@shortlink/api/resources/access
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
+import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 import { authenticationDisabled, callerOf } from '../../auth/authorization.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { roleOf } from '../../auth/roles.ts';

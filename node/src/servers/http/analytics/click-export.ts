@@ -2,16 +2,16 @@
 // Renders an export of click statistics as one page of JSON, or as a file with all pages.
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import type { ClickQuery, ClickService } from '../../../services/clicks/clicks.ts';
-import { exportText } from '../../../services/clicks/export/click-csv.ts';
-import type { CombinationRow, LinkRow } from '../../../services/clicks/export/export-clicks.ts';
-import { datesOf, filterTexts } from '../../../services/clicks/export/export-context.ts';
-import type { ExportedLink } from '../../../services/clicks/export/export-links.ts';
-import type { ClickOptions, LinkSelector } from '../../../services/clicks/query/link-selection.ts';
-import { Matcher } from '../../../services/clicks/read/click-filter.ts';
-import { periodOf } from '../../../services/clicks/read/click-period.ts';
-import type { ShortUrls } from '../../../services/domains/short-urls.ts';
-import { incompleteExport } from '../../../services/search/incomplete-export.ts';
+import type { ClickQuery, ClickService } from '../../../services/analytics/clicks/clicks.ts';
+import { exportText } from '../../../services/analytics/clicks/export/click-csv.ts';
+import type { CombinationRow, LinkRow } from '../../../services/analytics/clicks/export/export-clicks.ts';
+import { datesOf, filterTexts } from '../../../services/analytics/clicks/export/export-context.ts';
+import type { ExportedLink } from '../../../services/analytics/clicks/export/export-links.ts';
+import type { ClickOptions, LinkSelector } from '../../../services/analytics/clicks/query/link-selection.ts';
+import { Matcher } from '../../../services/analytics/clicks/read/click-filter.ts';
+import { periodOf } from '../../../services/analytics/clicks/read/click-period.ts';
+import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
+import { incompleteExport } from '../../../services/links/search/incomplete-export.ts';
 
 interface ExportRequest {
   readonly clicks: ClickService;

@@ -3,9 +3,9 @@ import type { Api } from '@shortlink/client';
 import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { userAgents } from '../../../../../e2e/harness/user-agents.ts';
-import { clickCsv, exportText } from '../../../services/clicks/export/click-csv.ts';
-import type { RecordedDays } from '../../../services/clicks/testing/recorded-daily-sums.ts';
-import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
+import { clickCsv, exportText } from '../../../services/analytics/clicks/export/click-csv.ts';
+import type { RecordedDays } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
+import { storeDailySums } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
 import { adminToken, apiToken, pageToken, startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { CountedLink } from '../../../services/click-storage/click-series.ts';
-import { clickCsv } from '../../../services/clicks/export/click-csv.ts';
-import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
+import type { CountedLink } from '../../../services/analytics/click-storage/click-series.ts';
+import { clickCsv } from '../../../services/analytics/clicks/export/click-csv.ts';
+import { storeDailySums } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
 import { startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
 

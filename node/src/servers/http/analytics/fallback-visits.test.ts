@@ -2,10 +2,10 @@
 import type { Api } from '@shortlink/client';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { allPartitions } from '../../../core/statemachine/rows/click-records.ts';
-import { fallbackRevision } from '../../../services/click-storage/click-series.ts';
-import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
-import { ClickRecorder } from '../../../services/clicks/record/click-recorder.ts';
+import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
+import { fallbackRevision } from '../../../services/analytics/click-storage/click-series.ts';
+import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
+import { ClickRecorder } from '../../../services/analytics/clicks/record/click-recorder.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { noMetrics } from '../../../telemetry/sink.ts';
 import { startApi } from '../../testing/api-fixture.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Classifies the entries of a click import like live visits.
 import type { ImportedEntry } from '@shortlink/api/resources/clicks.ts';
-import type { Visits } from '../../../services/click-storage/click-series.ts';
-import { ruleIdOf } from '../../../services/click-storage/combinations.ts';
-import { referrerHost } from '../../../services/visitors/referrer.ts';
-import { classifyUserAgent, userAgentMaxLength } from '../../../services/visitors/user-agent.ts';
-import { memoize } from '../../../services/visitors/visitors.ts';
+import type { Visits } from '../../../services/analytics/click-storage/click-series.ts';
+import { ruleIdOf } from '../../../services/analytics/click-storage/combinations.ts';
+import { referrerHost } from '../../../services/analytics/visitors/referrer.ts';
+import { classifyUserAgent, userAgentMaxLength } from '../../../services/analytics/visitors/user-agent.ts';
+import { memoize } from '../../../services/analytics/visitors/visitors.ts';
 
 const agentOf = memoize(classifyUserAgent, userAgentMaxLength);
 

@@ -4,11 +4,11 @@ import type { Api } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
-import { allPartitions } from '../../../core/statemachine/rows/click-records.ts';
-import { dayMs } from '../../../services/click-storage/click-series.ts';
-import { foldPartitions } from '../../../services/clicks/fold/fold-partitions.ts';
-import { sweepOldClicks } from '../../../services/clicks/fold/sweep-old-clicks.ts';
-import { storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
+import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
+import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
+import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
+import { sweepOldClicks } from '../../../services/analytics/clicks/fold/sweep-old-clicks.ts';
+import { storeDailySums } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
 import { startAttention } from '../../testing/attention-fixture.ts';
 
 const url = 'https://example.com/';

@@ -4,8 +4,8 @@ import { hash } from 'node:crypto';
 import type { NewSharedReport, SharedReportChanges } from '@shortlink/client/api.gen.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { expect, test } from 'vitest';
+import { reportsPerSubjectMax } from '../../../services/analytics/shared-reports/shared-reports.ts';
 import { newRecordStore } from '../../../services/records/records.ts';
-import { reportsPerSubjectMax } from '../../../services/shared-reports/shared-reports.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { startPeople, statusOf } from '../../testing/people-fixture.ts';
 

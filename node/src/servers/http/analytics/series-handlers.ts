@@ -2,7 +2,7 @@
 // Implements the operations on counters and time series.
 import type { seriesOperations } from '@shortlink/api/resources/series.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import type { SeriesService } from '../../../services/series/series.ts';
+import type { SeriesService } from '../../../services/data/series/series.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function seriesHandlers(service: SeriesService): Handlers<typeof seriesOperations> {

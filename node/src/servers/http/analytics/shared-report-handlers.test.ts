@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import type { Methods, NewSharedReport, SharedReportChanges } from '@shortlink/client/api.gen.ts';
-import type { Role } from '@shortlink/common/roles.ts';
+import type { Role } from '@shortlink/common/people/roles.ts';
 import { expect, test } from 'vitest';
-import { reportsPerSubjectMax } from '../../../services/shared-reports/shared-reports.ts';
+import { reportsPerSubjectMax } from '../../../services/analytics/shared-reports/shared-reports.ts';
 import { dayMs, startPeople, statusOf } from '../../testing/people-fixture.ts';
 
 const team = 'team:sales';

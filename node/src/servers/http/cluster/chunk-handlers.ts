@@ -3,8 +3,8 @@
 import type { chunkOperations } from '@shortlink/api/resources/chunks.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { ChunkObject, ChunkRecord } from '../../../core/lifecycle/types.ts';
-import type { GenerationStatus } from '../../../services/admin/chunk-page.ts';
-import type { ChunkService, PublishedChunks, Upload } from '../../../services/admin/chunks.ts';
+import type { GenerationStatus } from '../../../services/admin/cluster/chunk-page.ts';
+import type { ChunkService, PublishedChunks, Upload } from '../../../services/admin/cluster/chunks.ts';
 import { problemOfError } from '../../shared/error-body.ts';
 import type { Handlers } from '../request/handler.ts';
 

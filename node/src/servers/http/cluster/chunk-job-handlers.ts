@@ -3,7 +3,7 @@
 import type { chunkJobOperations } from '@shortlink/api/resources/chunk-jobs.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { MaintenanceJob, ShardCollection, ShardScrub } from '../../../ports/chunk-maintenance.ts';
-import type { MaintenanceService } from '../../../services/admin/maintenance-service.ts';
+import type { MaintenanceService } from '../../../services/admin/cluster/maintenance-service.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function chunkJobHandlers(maintenance: MaintenanceService): Handlers<typeof chunkJobOperations> {

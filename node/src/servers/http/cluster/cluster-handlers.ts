@@ -2,10 +2,10 @@
 // Implements the cluster status and the administration of nodes and shards.
 import type { clusterOperations } from '@shortlink/api/resources/cluster.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import { clusterProblems } from '../../../services/admin/cluster-health.ts';
-import type { AdminService } from '../../../services/admin/nodes.ts';
-import { auditStatus } from '../../../services/events/audit-status.ts';
-import type { EventService } from '../../../services/events/events.ts';
+import { auditStatus } from '../../../services/admin/audit-log/audit-status.ts';
+import type { EventService } from '../../../services/admin/audit-log/events.ts';
+import { clusterProblems } from '../../../services/admin/cluster/cluster-health.ts';
+import type { AdminService } from '../../../services/admin/cluster/nodes.ts';
 import type { Handlers } from '../request/handler.ts';
 import { clusterJson } from './cluster-json.ts';
 import { healthJson } from './health-json.ts';

@@ -9,7 +9,7 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap, NodeInfo } from '../../../core/cluster/cluster-map.ts';
 import type { NodeStatus, ReplicaStatus } from '../../../ports/admin.ts';
 import type { LevelReport, RingNode, RingReport } from '../../../ports/ring-report.ts';
-import { regionName, summarizeRegions } from '../../../services/admin/regions.ts';
+import { regionName, summarizeRegions } from '../../../services/admin/cluster/regions.ts';
 import { version } from '../../../telemetry/version.ts';
 
 export function clusterJson(

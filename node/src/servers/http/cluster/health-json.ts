@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Json } from '@shortlink/api/operation.ts';
 import type { health } from '@shortlink/api/resources/cluster-status.ts';
-import { healthStates } from '@shortlink/common/health-states.ts';
-import type { ClusterProblem, HealthState } from '@shortlink/common/health-states.ts';
-import { healthStatus } from '../../../services/admin/cluster-health.ts';
+import { healthStates } from '@shortlink/common/admin/health-states.ts';
+import type { ClusterProblem, HealthState } from '@shortlink/common/admin/health-states.ts';
+import { healthStatus } from '../../../services/admin/cluster/cluster-health.ts';
 
 /** Only administrators may read the names and errors of backups. */
 export function healthJson(problems: readonly ClusterProblem[], isAdmin: boolean): Json<typeof health> {

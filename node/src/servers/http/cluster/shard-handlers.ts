@@ -2,7 +2,7 @@
 // Implements the listing, splitting and merging of shards.
 import type { shardOperations } from '@shortlink/api/resources/shards.ts';
 import { fromHex } from '@shortlink/common/bytes.ts';
-import type { ReshardingService } from '../../../services/admin/resharding.ts';
+import type { ReshardingService } from '../../../services/admin/cluster/resharding.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function shardHandlers(shards: ReshardingService): Handlers<typeof shardOperations> {

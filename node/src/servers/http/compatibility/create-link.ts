@@ -3,11 +3,11 @@
 // considers one owner. Candidates are therefore looked up first, among the links that the key may change.
 // Another owner could change a link after the client has published it, so only those that an editor imported qualify.
 // Only `reuse` decides whether the candidate is the same link, and whether the caller may have it.
-import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { importMarks } from '@shortlink/common/import-mark.ts';
-import { normalizeTag } from '@shortlink/common/link-attributes.ts';
-import { liveStatuses } from '@shortlink/common/link-status.ts';
+import { defaultDomain, joinCode } from '@shortlink/common/links/domains.ts';
+import { importMarks } from '@shortlink/common/links/import-mark.ts';
+import { normalizeTag } from '@shortlink/common/links/link-attributes.ts';
+import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { hasWantedTags } from '../../../services/links/reuse/link-identity.ts';
 import type { Exchange, Output } from './exchange.ts';

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The subrequests on links that both compatible APIs need.
-import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { aliasedCode } from '@shortlink/common/link-aliases.ts';
-import { publicAttributes } from '@shortlink/common/link-attributes.ts';
-import { liveStatuses } from '@shortlink/common/link-status.ts';
-import { shorten } from '@shortlink/common/shorten.ts';
+import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import { aliasedCode } from '@shortlink/common/links/link-aliases.ts';
+import { publicAttributes } from '@shortlink/common/links/link-attributes.ts';
+import { liveStatuses } from '@shortlink/common/links/link-status.ts';
+import { shorten } from '@shortlink/common/text/truncate.ts';
 import { copiesOfResponse } from '../../memory/request-memory.ts';
 import type { CallParameters, Exchange, Output } from './exchange.ts';
 

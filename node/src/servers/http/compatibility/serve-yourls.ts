@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The protocol of the YOURLS API: its parameters, credentials, formats and errors.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { shorten } from '@shortlink/common/shorten.ts';
+import { shorten } from '@shortlink/common/text/truncate.ts';
 import { HttpError, problemResponse } from '../../shared/error-body.ts';
 import { requestTarget } from '../../shared/request-target.ts';
 import type { ApiResponse } from '../request/invoke.ts';

@@ -2,9 +2,9 @@
 // Converts between the fields of Shlink's short URLs and those of links. The operations validate the converted values.
 import { linkChanges } from '@shortlink/api/resources/links.ts';
 import { timestampMs } from '@shortlink/api/schemas.ts';
-import { defaultDomain, hostsOf, joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { publicAttributeNames } from '@shortlink/common/link-attributes.ts';
+import { defaultDomain, hostsOf, joinCode, splitCode } from '@shortlink/common/links/domains.ts';
+import { publicAttributeNames } from '@shortlink/common/links/link-attributes.ts';
 import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
 import type { NewFields } from './create-link.ts';
 import type { Exchange } from './exchange.ts';

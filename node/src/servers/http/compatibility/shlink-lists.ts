@@ -3,8 +3,8 @@
 import { positive, timestampMs } from '@shortlink/api/schemas.ts';
 import { validate, validateParameter } from '@shortlink/api/validate.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { normalizeTag } from '@shortlink/common/link-attributes.ts';
-import { liveStatuses } from '@shortlink/common/link-status.ts';
+import { normalizeTag } from '@shortlink/common/links/link-attributes.ts';
+import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import type { Exchange, Output } from './exchange.ts';
 import { listLinks } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The routes of Shlink's REST API, below /rest/v1 to /rest/v3.
 import { defined } from '@shortlink/common/assert.ts';
-import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
+import { defaultDomain, joinCode, splitCode } from '@shortlink/common/links/domains.ts';
 import type { ApiResponse } from '../request/invoke.ts';
 import type { Route } from '../request/router.ts';
 import { createLink } from './create-link.ts';

@@ -2,7 +2,7 @@
 // The actions of the YOURLS API, with the fields of YOURLS 1.10.
 import { randomInt } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { codeOfShortUrl, hasHttpScheme } from '@shortlink/common/short-urls.ts';
+import { codeOfShortUrl, hasHttpScheme } from '@shortlink/common/links/short-urls.ts';
 import { createLink } from './create-link.ts';
 import type { Creation } from './create-link.ts';
 import type { Exchange } from './exchange.ts';

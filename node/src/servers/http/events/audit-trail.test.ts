@@ -2,11 +2,11 @@
 // The questions that an auditor asks of the log.
 import type { Json } from '@shortlink/api/operation.ts';
 import type { auditEvent } from '@shortlink/api/resources/events.ts';
-import { defaultWebhookTypes } from '@shortlink/common/webhooks.ts';
+import { defaultWebhookTypes } from '@shortlink/common/admin/webhooks.ts';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { webhookTools } from '../../../services/admin/webhooks/testing/webhook-tools.ts';
+import { Webhooks } from '../../../services/admin/webhooks/webhooks.ts';
 import { FakeShards, fakeDependencies } from '../../../services/testing/fake-shards.ts';
-import { webhookTools } from '../../../services/webhooks/testing/webhook-tools.ts';
-import { Webhooks } from '../../../services/webhooks/webhooks.ts';
 import { adminToken, startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
 import { signedIn } from '../../testing/signed-in.ts';

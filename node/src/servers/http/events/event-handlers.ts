@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on the audit log.
 import type { eventOperations } from '@shortlink/api/resources/events.ts';
-import type { EventService } from '../../../services/events/events.ts';
+import type { EventService } from '../../../services/admin/audit-log/events.ts';
 import { codeFilter } from '../../../services/links/fields/link-filters.ts';
 import { eventsOfPerson } from '../../../services/people/held-keys.ts';
 import type { KeyStores } from '../../../services/people/held-keys.ts';

@@ -3,10 +3,10 @@
 import type { Json } from '@shortlink/api/operation.ts';
 import type { webhook, webhookOperations, webhookResult } from '@shortlink/api/resources/webhooks.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import type { EventDetails } from '@shortlink/common/events.ts';
-import { isSuccess } from '../../../services/webhooks/webhook-records.ts';
-import type { Attempt } from '../../../services/webhooks/webhook-records.ts';
-import type { Webhooks, WebhookStatus } from '../../../services/webhooks/webhooks.ts';
+import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
+import { isSuccess } from '../../../services/admin/webhooks/webhook-records.ts';
+import type { Attempt } from '../../../services/admin/webhooks/webhook-records.ts';
+import type { Webhooks, WebhookStatus } from '../../../services/admin/webhooks/webhooks.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOperations> {

@@ -2,12 +2,12 @@
 // Implements the operations on bans.
 import type { banOperations } from '@shortlink/api/resources/bans.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isPersonName } from '@shortlink/common/owner-names.ts';
+import { isPersonName } from '@shortlink/common/people/owner-names.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
-import { checkBan } from '../../../services/bans/bans.ts';
-import type { BanService } from '../../../services/bans/bans.ts';
-import { bannedValues } from '../../../services/links/write/brand-rules.ts';
+import { checkBan } from '../../../services/links/bans/bans.ts';
+import type { BanService } from '../../../services/links/bans/bans.ts';
+import { bannedValues } from '../../../services/links/write/restrictions.ts';
 import { belongingsOf } from '../../../services/people/directory.ts';
 import type { PeopleStores } from '../../../services/people/directory.ts';
 import type { Owners, OwnerUse } from '../../../services/people/owners.ts';

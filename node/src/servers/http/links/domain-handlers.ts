@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on domains.
 import type { domainOperations } from '@shortlink/api/resources/domains.ts';
-import type { DomainService, SavedDomain } from '../../../services/domains/domains.ts';
-import { defaultAddressOf } from '../../../services/domains/short-urls.ts';
-import type { ShortUrls } from '../../../services/domains/short-urls.ts';
+import type { DomainService, SavedDomain } from '../../../services/links/domains/domains.ts';
+import { defaultAddressOf } from '../../../services/links/domains/short-urls.ts';
+import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import { describeDomain } from '../../shared/describe-change.ts';
 import type { Handlers } from '../request/handler.ts';
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { domainSiteOperations } from '@shortlink/api/resources/domain-sites.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { translations } from '../../../services/domains/site/page-translations.ts';
-import { sampleSite as site } from '../../../services/domains/site/testing/sample-site.ts';
+import { translations } from '../../../services/links/domains/site/page-translations.ts';
+import { sampleSite as site } from '../../../services/links/domains/site/testing/sample-site.ts';
 import { renderSample } from '../../redirect/sample-pages.ts';
 import { adminToken, startApi } from '../../testing/api-fixture.ts';
 

@@ -2,9 +2,9 @@
 // Implements the operations on the visitor pages and app association files of a domain.
 import type { domainSiteOperations } from '@shortlink/api/resources/domain-sites.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { DomainService } from '../../../services/domains/domains.ts';
-import { checkSite, siteWarnings } from '../../../services/domains/site/check-site.ts';
-import { languageTagOf } from '../../../services/domains/site/page-texts.ts';
+import type { DomainService } from '../../../services/links/domains/domains.ts';
+import { checkSite, siteWarnings } from '../../../services/links/domains/site/check-site.ts';
+import { languageTagOf } from '../../../services/links/domains/site/page-texts.ts';
 import { brandingOf } from '../../redirect/page-design.ts';
 import type { DesignOptions } from '../../redirect/page-design.ts';
 import { renderSample } from '../../redirect/sample-pages.ts';

@@ -3,12 +3,12 @@
 import { read } from '@shortlink/api/permissions.ts';
 import type { linkControlOperations } from '@shortlink/api/resources/link-control.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { teamNameOf } from '@shortlink/common/team-names.ts';
-import type { ShortUrls } from '../../../services/domains/short-urls.ts';
+import { teamNameOf } from '@shortlink/common/people/team-names.ts';
+import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
+import type { SearchService } from '../../../services/links/search/search.ts';
 import type { Teams } from '../../../services/people/teams.ts';
 import { transferWithAliases } from '../../../services/people/transfer-with-aliases.ts';
-import type { SearchService } from '../../../services/search/search.ts';
 import { asServiceError, foreignLink, notFound } from '../../../services/shared/result-errors.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { memberOf } from '../../auth/team-principals.ts';

@@ -3,8 +3,8 @@
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { resolutionOf } from '../../../core/statemachine/reads/resolution.ts';
-import { readResolution, writeResolution } from '../../../engine/client/link-cache/resolution-codec.ts';
+import { resolutionOf } from '../../../core/links/reads/resolution.ts';
+import { readResolution, writeResolution } from '../../../engine/links/cache/resolution-codec.ts';
 import { startApi } from '../../testing/api-fixture.ts';
 import type { ApiFixture } from '../../testing/api-fixture.ts';
 

@@ -3,10 +3,10 @@
 import type { Json } from '@shortlink/api/operation.ts';
 import type { linkChanges, linkOperations, newLink } from '@shortlink/api/resources/links.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
-import type { AttentionService } from '../../../services/attention/attention.ts';
-import type { ShortUrls } from '../../../services/domains/short-urls.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
+import type { AttentionService } from '../../../services/analytics/attention/attention.ts';
 import { targetCodeOf } from '../../../services/links/aliases/alias-targets.ts';
+import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { NewLink } from '../../../services/links/fields/link-fields.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import type { LinkChanges } from '../../../services/links/write/change-links.ts';

@@ -2,8 +2,8 @@
 // Implements the operations on link history and the trash.
 import type { linkHistoryOperations } from '@shortlink/api/resources/link-history.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
-import type { ShortUrls } from '../../../services/domains/short-urls.ts';
+import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
+import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import type { Purged } from '../../../services/links/retention/purge-link.ts';
 import type { Handlers } from '../request/handler.ts';

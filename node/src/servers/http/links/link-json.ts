@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
-import { publicAttributesOf } from '@shortlink/common/link-attributes.ts';
-import { originalCreationMs, originalUpdateMs } from '@shortlink/common/link-origin.ts';
-import type { ShortUrls } from '../../../services/domains/short-urls.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
+import { publicAttributesOf } from '@shortlink/common/links/link-attributes.ts';
+import { originalCreationMs, originalUpdateMs } from '@shortlink/common/links/link-origin.ts';
+import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { SavedLink } from '../../../services/links/write/link-warnings.ts';
 import { optionsJson } from './options-json.ts';
 

@@ -2,12 +2,12 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { changedLinks } from '../../../core/statemachine/changed-links.ts';
+import { changedLinks } from '../../../core/links/changed-links.ts';
 import { additionOf } from '../../../core/statemachine/commands/additions.ts';
 import { encodeEntry } from '../../../core/statemachine/entry-codec.ts';
-import { dayMs } from '../../../services/click-storage/click-series.ts';
-import type { CountedLink } from '../../../services/click-storage/click-series.ts';
-import { dateOf, storeDailySums } from '../../../services/clicks/testing/recorded-daily-sums.ts';
+import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
+import type { CountedLink } from '../../../services/analytics/click-storage/click-series.ts';
+import { dateOf, storeDailySums } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
 import { newLinksService } from '../../../services/links/links.ts';
 import { takeVisit } from '../../../services/links/visit/visit-limits.ts';
 import { listRecords } from '../../../services/records/records.ts';

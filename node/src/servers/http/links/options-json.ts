@@ -2,8 +2,8 @@
 import type { optionFields } from '@shortlink/api/link-options.ts';
 import type { Json } from '@shortlink/api/operation.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import { mapBooleanOptions, mapTextOptions, optionsOf } from '@shortlink/common/link-attributes.ts';
-import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
+import { mapBooleanOptions, mapTextOptions, optionsOf } from '@shortlink/common/links/link-attributes.ts';
+import type { LinkOptions } from '@shortlink/common/links/link-attributes.ts';
 
 type OptionsJson = { readonly [Name in keyof typeof optionFields]?: Json<(typeof optionFields)[Name]> };
 

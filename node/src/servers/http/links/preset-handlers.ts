@@ -2,9 +2,9 @@
 // Implements the operations on UTM presets and the QR code design.
 import type { presetOperations } from '@shortlink/api/resources/presets.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { teamNameOf, teamPrefix } from '@shortlink/common/team-names.ts';
+import { teamNameOf, teamPrefix } from '@shortlink/common/people/team-names.ts';
+import type { Presets } from '../../../services/links/presets/presets.ts';
 import type { Teams } from '../../../services/people/teams.ts';
-import type { Presets } from '../../../services/presets/presets.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 
 export function presetHandlers(presets: Presets, teams: Teams): Handlers<typeof presetOperations> {

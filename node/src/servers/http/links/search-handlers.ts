@@ -3,15 +3,15 @@
 import type { searchOperations } from '@shortlink/api/resources/search.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { listedStatuses } from '@shortlink/common/link-status.ts';
-import type { LinkStatus } from '@shortlink/common/link-status.ts';
+import { listedStatuses } from '@shortlink/common/links/link-status.ts';
+import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import type { LinkFilter } from '../../../ports/search-index.ts';
-import type { AttentionService } from '../../../services/attention/attention.ts';
-import type { UnusedPage } from '../../../services/attention/unused-links.ts';
-import type { ClickService } from '../../../services/clicks/clicks.ts';
-import type { ShortUrls } from '../../../services/domains/short-urls.ts';
+import type { AttentionService } from '../../../services/analytics/attention/attention.ts';
+import type { UnusedPage } from '../../../services/analytics/attention/unused-links.ts';
+import type { ClickService } from '../../../services/analytics/clicks/clicks.ts';
+import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
-import type { FoundLink, SearchService } from '../../../services/search/search.ts';
+import type { FoundLink, SearchService } from '../../../services/links/search/search.ts';
 import type { Handlers } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 

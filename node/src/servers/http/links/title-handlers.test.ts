@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { loopbackSender, startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
 import type { HttpSender, SendResult } from '../../../ports/http-sender.ts';
 import { HostLists } from '../../../services/links/fields/host-lists.ts';
-import { Titles } from '../../../services/titles/titles.ts';
+import { Titles } from '../../../services/links/titles/titles.ts';
 import { adminToken, apiToken, startApi } from '../../testing/api-fixture.ts';
 
 const html = { 'content-type': 'text/html' };

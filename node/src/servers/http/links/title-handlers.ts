@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { titleOperations } from '@shortlink/api/resources/titles.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Titles } from '../../../services/titles/titles.ts';
+import type { Titles } from '../../../services/links/titles/titles.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function titleHandlers(titles: Titles | undefined): Handlers<typeof titleOperations> {

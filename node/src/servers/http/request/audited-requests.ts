@@ -2,9 +2,9 @@
 // Records administrative HTTP requests in the audit log, with their method, path and outcome. Their body is never
 // recorded, because it may hold secrets. Instead, a handler that changes access describes its change.
 import type { Operation } from '@shortlink/api/operation.ts';
+import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { EventDetails } from '@shortlink/common/events.ts';
-import type { EventService } from '../../../services/events/events.ts';
+import type { EventService } from '../../../services/admin/audit-log/events.ts';
 import { credentialOf } from '../../auth/authorization.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { HttpError } from '../../shared/error-body.ts';

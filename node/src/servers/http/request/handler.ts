@@ -2,8 +2,8 @@
 // The contract between the API server and the functions that implement its operations.
 import type { IncomingMessage } from 'node:http';
 import type { InputOf, Operations, OutputOf } from '@shortlink/api/operation.ts';
+import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
-import type { EventDetails } from '@shortlink/common/events.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { FilterOptions } from '../../../services/links/fields/link-filters.ts';

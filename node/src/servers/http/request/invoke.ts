@@ -4,10 +4,10 @@
 import { isPathParameter } from '@shortlink/api/operation.ts';
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import { compiled, dropAfterFirstError, validate, validateParameter } from '@shortlink/api/validate.ts';
-import { ackHeader } from '@shortlink/common/ack-level.ts';
+import { ackHeader } from '@shortlink/common/data/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
-import type { Acks } from '../../../services/acks/acks.ts';
+import { userIdOf } from '@shortlink/common/people/user-ids.ts';
+import type { Acks } from '../../../services/data/acks/acks.ts';
 import type { Owners } from '../../../services/people/owners.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { trackingWrites } from '../../../services/shared/request-writes.ts';

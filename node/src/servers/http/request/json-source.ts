@@ -2,7 +2,7 @@
 // Extracts the source text of values from valid JSON. Unlike parsed values, the source text preserves numbers that
 // JavaScript cannot represent. A JSON.parse reviver also receives the source text, but takes seconds for a body full of
 // numbers.
-import { closingQuote } from '@shortlink/common/json-syntax.ts';
+import { closingQuote } from '@shortlink/common/text/json-syntax.ts';
 
 const stringOrSpace = /("[^"\\]*(?:\\.[^"\\]*)*")|[ \t\r\n]+/g;
 

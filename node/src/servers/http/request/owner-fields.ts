@@ -2,7 +2,7 @@
 // Replaces the people whom a request names with their owner IDs, before its permissions are checked and its handler runs.
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import type { operations } from '@shortlink/api/resources/all.ts';
-import { isPersonName, parseOwner } from '@shortlink/common/owner-names.ts';
+import { isPersonName, parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { z } from 'zod';
 import type { Owners, OwnerUse, ResolvedOwner, ResolveOptions } from '../../../services/people/owners.ts';
 import { addressIn, union } from '../../../services/people/user-record.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
-import { teamHeader } from '@shortlink/common/team-names.ts';
+import { teamHeader } from '@shortlink/common/people/team-names.ts';
 import { selectedTeam } from '../../auth/credentials.ts';
 import type { Credentials } from '../../auth/credentials.ts';
 import { isFromOtherHost } from '../../shared/cors.ts';

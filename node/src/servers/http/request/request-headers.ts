@@ -4,8 +4,8 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { consistencies } from '@shortlink/api/headers.ts';
 import type { Operation } from '@shortlink/api/operation.ts';
-import { ackHeader, ackLevelOf } from '@shortlink/common/ack-level.ts';
-import type { AckLevel } from '@shortlink/common/ack-level.ts';
+import { ackHeader, ackLevelOf } from '@shortlink/common/data/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/data/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { Consistency } from '../../../ports/shards.ts';

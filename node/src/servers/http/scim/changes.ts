@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the body of a POST, PUT or PATCH request into a resource's new attributes (RFC 7644, sections 3.3 and 3.5).
 // All functions throw ServiceError invalid.
-import { canonicalJson } from '@shortlink/common/canonical-json.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import { matches, parsePath } from './paths.ts';
 import type { Path } from './paths.ts';
 import { badRequest, checkValue, fieldOf, isObject, isSameName } from './schemas.ts';

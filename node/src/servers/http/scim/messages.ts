@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The requests and responses that all SCIM resources share (RFC 7644, sections 3.4.2 and 3.9).
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import type { EventDetails } from '@shortlink/common/events.ts';
+import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
 import type { ScimGroups } from '../../../services/people/scim-groups.ts';
 import type { ScimRecord, ScimUsers } from '../../../services/people/scim-users.ts';
 import type { WriteOptions } from '../../../services/shared/dependencies.ts';

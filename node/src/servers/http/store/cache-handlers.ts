@@ -6,7 +6,7 @@ import { keyText } from '@shortlink/api/permissions.ts';
 import type { cacheEntry, cacheOperations } from '@shortlink/api/resources/caches.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ByteString } from '../../../ports/cache-peers.ts';
-import type { CacheItem, CacheService } from '../../../services/caches/caches.ts';
+import type { CacheItem, CacheService } from '../../../services/data/caches/caches.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function cacheHandlers(caches: CacheService): Handlers<typeof cacheOperations> {

@@ -5,8 +5,8 @@ import type { Json } from '@shortlink/api/operation.ts';
 import type { keyOperations, keyValue } from '@shortlink/api/resources/keys.ts';
 import { prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { KvRow } from '../../../core/statemachine/reads/reads.ts';
-import type { KvService } from '../../../services/kv/kv.ts';
+import type { KvRow } from '../../../core/statemachine/reads/base/reads.ts';
+import type { KvService } from '../../../services/data/kv/kv.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function keyHandlers(kv: KvService): Handlers<typeof keyOperations> {

@@ -2,11 +2,11 @@
 // Serializes stream messages as JSON.
 import { bytesFields } from '@shortlink/api/bytes-fields.ts';
 import { fromUtf8, toHex } from '@shortlink/common/bytes.ts';
-import { isJson } from '@shortlink/common/json-type.ts';
+import { isJson } from '@shortlink/common/data/json-type.ts';
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
-import type { NumberedMessage } from '../../../services/streams/stream-page.ts';
-import { formatPosition } from '../../../services/streams/stream-position.ts';
-import type { StreamUpdate } from '../../../services/streams/stream-update.ts';
+import type { NumberedMessage } from '../../../services/data/streams/stream-page.ts';
+import { formatPosition } from '../../../services/data/streams/stream-position.ts';
+import type { StreamUpdate } from '../../../services/data/streams/stream-update.ts';
 
 export function messagePageJson({ page: { head, messages, next, isAtEnd }, gone, position }: StreamUpdate): string {
   const rest = {

@@ -3,11 +3,11 @@
 import type { streamOperations } from '@shortlink/api/resources/streams.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
-import { written } from '../../../services/streams/stream-errors.ts';
-import { positionOf } from '../../../services/streams/stream-position.ts';
-import { readUpdate } from '../../../services/streams/stream-update.ts';
-import type { StreamChange, StreamService } from '../../../services/streams/streams.ts';
-import type { TtlRefresher } from '../../../services/streams/ttl-refresher.ts';
+import { written } from '../../../services/data/streams/stream-errors.ts';
+import { positionOf } from '../../../services/data/streams/stream-position.ts';
+import { readUpdate } from '../../../services/data/streams/stream-update.ts';
+import type { StreamChange, StreamService } from '../../../services/data/streams/streams.ts';
+import type { TtlRefresher } from '../../../services/data/streams/ttl-refresher.ts';
 import { JsonText } from '../request/handler.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 import { messageJson, messagePageJson } from './message-json.ts';

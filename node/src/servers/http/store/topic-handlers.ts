@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on topics and consumer groups.
 import type { topicOperations } from '@shortlink/api/resources/topics.ts';
-import type { ConsumerGroups } from '../../../services/topics/consumer-groups.ts';
-import type { Topics } from '../../../services/topics/topics.ts';
+import type { ConsumerGroups } from '../../../services/data/topics/consumer-groups.ts';
+import type { Topics } from '../../../services/data/topics/topics.ts';
 import { valueCosts } from '../../memory/body-cost.ts';
 import { contentTypeOf } from '../../shared/content-type.ts';
 import type { Handlers } from '../request/handler.ts';

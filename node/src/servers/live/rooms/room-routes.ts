@@ -2,8 +2,8 @@
 // The routes for rooms on the live port. Room names are in the query, because they may contain any character.
 import type { ServerResponse } from 'node:http';
 import type { Timers } from '../../../ports/clock.ts';
-import { checkName, messageTooLarge, roomLimits } from '../../../services/rooms/room-limits.ts';
-import { wholeOrPieces } from '../../../services/streams/large/split-parts.ts';
+import { checkName, messageTooLarge, roomLimits } from '../../../services/data/rooms/room-limits.ts';
+import { wholeOrPieces } from '../../../services/data/streams/large/split-parts.ts';
 import { roomPermission } from '../../auth/room-permissions.ts';
 import type { RequestBody } from '../../shared/request-body.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';

@@ -3,8 +3,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Timers } from '../../../ports/clock.ts';
-import type { LargeMessages } from '../../../services/streams/large/large-messages.ts';
-import type { Pieces } from '../../../services/streams/large/split-parts.ts';
+import type { LargeMessages } from '../../../services/data/streams/large/large-messages.ts';
+import type { Pieces } from '../../../services/data/streams/large/split-parts.ts';
 import { dropStalled } from '../../shared/dropped-connections.ts';
 import type { RequestBody } from '../../shared/request-body.ts';
 

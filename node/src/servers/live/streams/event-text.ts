@@ -3,10 +3,10 @@
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
-import { isJson } from '@shortlink/common/json-type.ts';
-import type { Pieces } from '../../../services/streams/large/split-parts.ts';
-import { formatOffset } from '../../../services/streams/stream-offset.ts';
-import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import { isJson } from '@shortlink/common/data/json-type.ts';
+import type { Pieces } from '../../../services/data/streams/large/split-parts.ts';
+import { formatOffset } from '../../../services/data/streams/stream-offset.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
 import { charsetOf } from '../../shared/body-encoding.ts';
 import { isText } from '../../shared/content-type.ts';
 import { joinMessages } from './messages.ts';

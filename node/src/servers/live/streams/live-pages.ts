@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a stream for one consumer: first the existing messages, then new ones as they are appended.
 import type { ServerResponse } from 'node:http';
+import { isTrimmedPast } from '../../../services/data/streams/stream-offset.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
+import type { StreamSubscription } from '../../../services/data/streams/stream-tails.ts';
+import { consumerWaitMs } from '../../../services/data/streams/stream-update.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
-import { isTrimmedPast } from '../../../services/streams/stream-offset.ts';
-import type { StreamPage } from '../../../services/streams/stream-page.ts';
-import type { StreamSubscription } from '../../../services/streams/stream-tails.ts';
-import { consumerWaitMs } from '../../../services/streams/stream-update.ts';
 import { recheckMs } from '../../auth/authenticator.ts';
 import { checkOffset } from './offset.ts';
 import type { Start } from './offset.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServerResponse } from 'node:http';
-import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
 import { nextCursor } from './cursor.ts';
 import { livePages } from './live-pages.ts';
 import { startOf } from './offset.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Splits request bodies into messages, and joins messages into response bodies.
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
-import { checkJson } from '@shortlink/common/json-syntax.ts';
-import { isJson } from '@shortlink/common/json-type.ts';
-import type { Pieces } from '../../../services/streams/large/split-parts.ts';
-import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import { isJson } from '@shortlink/common/data/json-type.ts';
+import { checkJson } from '@shortlink/common/text/json-syntax.ts';
+import type { Pieces } from '../../../services/data/streams/large/split-parts.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
 import { decodeBody } from '../../shared/body-encoding.ts';
 import { Rejection } from './response.ts';
 import type { StreamTools } from './tools.ts';

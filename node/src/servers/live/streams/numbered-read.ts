@@ -3,9 +3,9 @@
 import type { ServerResponse } from 'node:http';
 import { defined } from '@shortlink/common/assert.ts';
 import { readWithin } from '../../../ports/deadline.ts';
-import { positionOf } from '../../../services/streams/stream-position.ts';
-import { followUpdates, shouldDeliver, readUpdate } from '../../../services/streams/stream-update.ts';
-import type { ReadStart, StreamUpdate } from '../../../services/streams/stream-update.ts';
+import { positionOf } from '../../../services/data/streams/stream-position.ts';
+import { followUpdates, shouldDeliver, readUpdate } from '../../../services/data/streams/stream-update.ts';
+import type { ReadStart, StreamUpdate } from '../../../services/data/streams/stream-update.ts';
 import { messagePageJson } from '../../http/store/message-json.ts';
 import { endOf } from './live-pages.ts';
 import { headOf } from './read-stream.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses and validates the offset at which a read starts.
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
-import { isTrimmedPast, isRewound, parseOffset } from '../../../services/streams/stream-offset.ts';
-import type { StreamOffset } from '../../../services/streams/stream-offset.ts';
+import { isTrimmedPast, isRewound, parseOffset } from '../../../services/data/streams/stream-offset.ts';
+import type { StreamOffset } from '../../../services/data/streams/stream-offset.ts';
 import { Rejection } from './response.ts';
 
 /** `now` means after the last message. */

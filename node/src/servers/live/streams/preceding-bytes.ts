@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes, emptyBytes } from '@shortlink/common/bytes.ts';
 import { readWithin } from '../../../ports/deadline.ts';
-import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
 import type { StreamTools } from './tools.ts';
 
 /** An incomplete UTF-8 character has at most this many bytes, and so spans at most this many non-empty messages. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Serves HEAD requests and non-live reads.
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
-import { isJson } from '@shortlink/common/json-type.ts';
+import { isJson } from '@shortlink/common/data/json-type.ts';
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import { readWithin } from '../../../ports/deadline.ts';
-import { formatOffset } from '../../../services/streams/stream-offset.ts';
-import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import { formatOffset } from '../../../services/data/streams/stream-offset.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
 import { isLarge, joinMessages, piecesOfPage } from './messages.ts';
 import { checkOffset, startOf } from './offset.ts';
 import { noStream, offsetHeaders, Rejection } from './response.ts';

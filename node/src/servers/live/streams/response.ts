@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the success and error responses of the Durable Streams protocol.
-import { formatOffset } from '../../../services/streams/stream-offset.ts';
+import { formatOffset } from '../../../services/data/streams/stream-offset.ts';
 import { problemResponse } from '../../shared/error-body.ts';
 import { STATUS_CODES } from '../../shared/node-http.ts';
 import type { LongBody } from './body.ts';

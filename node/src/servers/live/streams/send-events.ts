@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ServerResponse } from 'node:http';
-import { uncached } from '@shortlink/common/cache-control.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { StreamPage } from '../../../services/streams/stream-page.ts';
+import { uncached } from '@shortlink/common/links/cache-control.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
 import { isText } from '../../shared/content-type.ts';
 import { lastEventIdOf } from '../event-source.ts';
 import { sendPiece, sendPieces } from './body.ts';

@@ -4,10 +4,10 @@
 // service and maps its result to the protocol's statuses. A consumer's only state is its offset, so the consumer can
 // resume on any node.
 import type { ServerResponse } from 'node:http';
-import { uncached } from '@shortlink/common/cache-control.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
+import { uncached } from '@shortlink/common/links/cache-control.ts';
+import { TtlRefresher } from '../../../services/data/streams/ttl-refresher.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
-import { TtlRefresher } from '../../../services/streams/ttl-refresher.ts';
 import { endResponse } from '../../shared/end-response.ts';
 import { checkParameterNames } from '../../shared/parameter-names.ts';
 import { acceptsOnlyEvents, respondWithRetry } from '../event-source.ts';

@@ -3,12 +3,12 @@
 import type { IncomingMessage } from 'node:http';
 import type { Clock, Timers } from '../../../ports/clock.ts';
 import type { Random } from '../../../ports/random.ts';
-import type { Acks } from '../../../services/acks/acks.ts';
+import type { Acks } from '../../../services/data/acks/acks.ts';
+import type { LargeMessages } from '../../../services/data/streams/large/large-messages.ts';
+import type { StreamTails } from '../../../services/data/streams/stream-tails.ts';
+import type { StreamService } from '../../../services/data/streams/streams.ts';
+import type { TtlRefresher } from '../../../services/data/streams/ttl-refresher.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
-import type { LargeMessages } from '../../../services/streams/large/large-messages.ts';
-import type { StreamTails } from '../../../services/streams/stream-tails.ts';
-import type { StreamService } from '../../../services/streams/streams.ts';
-import type { TtlRefresher } from '../../../services/streams/ttl-refresher.ts';
 import type { RequestBody } from '../../shared/request-body.ts';
 
 export interface StreamRouteOptions {

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, appends to, closes and deletes streams.
 import type { IncomingMessage } from 'node:http';
-import { ackHeader, ackLevelOf, invalidAck } from '@shortlink/common/ack-level.ts';
-import type { AckLevel } from '@shortlink/common/ack-level.ts';
-import { isJson } from '@shortlink/common/json-type.ts';
+import { ackHeader, ackLevelOf, invalidAck } from '@shortlink/common/data/ack-level.ts';
+import type { AckLevel } from '@shortlink/common/data/ack-level.ts';
+import { isJson } from '@shortlink/common/data/json-type.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Producer } from '../../../core/statemachine/commands/streams/append-command.ts';
 import type { StreamResult } from '../../../core/statemachine/results/stream-result.ts';
 import type { NewMessage } from '../../../core/statemachine/rows/stream-batch.ts';
 import { callWithin } from '../../../ports/deadline.ts';
-import type { Pieces } from '../../../services/streams/large/split-parts.ts';
-import { rejectionOf } from '../../../services/streams/stream-errors.ts';
-import type { Append } from '../../../services/streams/streams.ts';
+import type { Pieces } from '../../../services/data/streams/large/split-parts.ts';
+import { rejectionOf } from '../../../services/data/streams/stream-errors.ts';
+import type { Append } from '../../../services/data/streams/streams.ts';
 import { valueCosts } from '../../memory/body-cost.ts';
 import { contentTypeOf } from '../../shared/content-type.ts';
 import { publicOrigin, publicPrefix, requestHead } from '../../shared/public-url.ts';

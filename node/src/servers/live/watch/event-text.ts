@@ -3,9 +3,9 @@
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { fromUtf8, isUtf8 } from '@shortlink/common/bytes.ts';
 import type { StreamHead } from '../../../core/statemachine/rows/stream-head.ts';
-import type { Change } from '../../../services/watch/changes.ts';
-import { resetToken } from '../../../services/watch/watch-token.ts';
-import type { WatchEvent } from '../../../services/watch/watch.ts';
+import type { Change } from '../../../services/data/watch/changes.ts';
+import { resetToken } from '../../../services/data/watch/watch-token.ts';
+import type { WatchEvent } from '../../../services/data/watch/watch.ts';
 import { linkJson } from '../../http/links/link-json.ts';
 
 const pieceMaxBytes = 64 * 1024;

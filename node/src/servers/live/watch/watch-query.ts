@@ -4,8 +4,8 @@ import type { Permission } from '@shortlink/api/permissions.ts';
 import { policy } from '@shortlink/api/policy.ts';
 import { fromUtf8, isUtf8, prefixEnd } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { checkInterest } from '../../../services/watch/interest.ts';
-import type { Interest, KeyBounds } from '../../../services/watch/interest.ts';
+import { checkInterest } from '../../../services/data/watch/interest.ts';
+import type { Interest, KeyBounds } from '../../../services/data/watch/interest.ts';
 
 export interface WatchQuery {
   readonly interest: Interest;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names the aliases of links that a write stops. They are found through their records. The write does not depend on
 // them, so a failed lookup becomes a warning.
-import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { areAliasesRecorded } from '../../records/scan-progress.ts';
-import type { SearchService } from '../../search/search.ts';
 import { codeList } from '../../shared/code-list.ts';
 import type { Caller, ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
+import type { SearchService } from '../search/search.ts';
 import { recordedAliases } from './alias-records.ts';
 import { targetCodeOf } from './alias-targets.ts';
 

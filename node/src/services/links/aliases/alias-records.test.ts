@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
-import { newChangeService } from '../../changes/changes.ts';
-import { newImportLinks } from '../../import-export/import-links.ts';
+import { newChangeService } from '../../data/transactions/transactions.ts';
 import { listRecords } from '../../records/records.ts';
 import { areAliasesRecorded } from '../../records/scan-progress.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { createAtLevel } from '../../testing/recorded-links.ts';
+import { newImportLinks } from '../import-export/import-links.ts';
 import { newLinksService } from '../links.ts';
 import { recordAliases } from './alias-records.ts';
 import { AliasScan } from './alias-scan.ts';

@@ -6,8 +6,8 @@
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
+import type { ReadOp } from '../../../core/statemachine/reads/base/reads.ts';
 import { recordKeyProblem, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import { changeRecords, getRecords } from '../../records/record-batches.ts';

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the state of the links that aliases lead to. An alias stores nothing but its target's code, so this state is
 // never out of date, and needs no search index.
-import { splitCode } from '@shortlink/common/domains.ts';
-import { aliasedCode, isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import type { LinkStatus } from '@shortlink/common/link-status.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
+import { aliasedCode, isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
+import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions, ReadOptions } from '../../../ports/shards.ts';
-import { withStatus } from '../../search/read-links.ts';
 import { readHolders } from '../../shared/code-holders.ts';
 import type { Holder } from '../../shared/code-holders.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
+import { withStatus } from '../search/read-links.ts';
 
 /** Returns undefined unless the link is an alias. */
 export function targetCodeOf({ code, url }: Pick<Link, 'code' | 'url'>): string | undefined {

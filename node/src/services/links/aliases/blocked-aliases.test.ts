@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test, vi } from 'vitest';
-import { newChangeService } from '../../changes/changes.ts';
+import { newChangeService } from '../../data/transactions/transactions.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { newLinksService } from '../links.ts';

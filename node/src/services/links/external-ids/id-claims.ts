@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps an external ID unique among the links of one owner that are not deleted. See `id-records.ts`.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { areAliasesRecorded } from '../../records/scan-progress.ts';
 import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';

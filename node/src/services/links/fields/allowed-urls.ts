@@ -3,7 +3,7 @@
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { aliasUrl, parseLinkUrl } from '@shortlink/common/link-aliases.ts';
+import { aliasUrl, parseLinkUrl } from '@shortlink/common/links/link-aliases.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { describeCharacter } from './describe-character.ts';
 import type { HostLists } from './host-lists.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { toHex } from '@shortlink/common/bytes.ts';
-import { linkAttributeNames } from '@shortlink/common/link-attributes.ts';
+import { linkAttributeNames } from '@shortlink/common/links/link-attributes.ts';
 import { beforeEach, expect, it } from 'vitest';
 import { encodeCommand } from '../../../core/statemachine/command-codec.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Normalizes and validates the attributes in a request.
 import { assert } from '@shortlink/common/assert.ts';
-import { joinCode, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
 import {
   apiNameOf,
   attributeProblem,
@@ -13,11 +13,15 @@ import {
   normalizeAttribute,
   redirectStatusRule,
   statusConflictOf,
-} from '@shortlink/common/link-attributes.ts';
-import type { LinkAttributeChanges, LinkAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
-import { normalizeTemplate, templateProblem, withOwnPlaceholders } from '@shortlink/common/url-template.ts';
-import type { PathOptions } from '@shortlink/common/url-template.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+} from '@shortlink/common/links/link-attributes.ts';
+import type {
+  LinkAttributeChanges,
+  LinkAttributeName,
+  LinkAttributes,
+} from '@shortlink/common/links/link-attributes.ts';
+import { normalizeTemplate, templateProblem, withOwnPlaceholders } from '@shortlink/common/links/url-template.ts';
+import type { PathOptions } from '@shortlink/common/links/url-template.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { statusConflict } from '../../shared/result-errors.ts';
 import { checkLinkUrl, checkUrl } from './allowed-urls.ts';
 import type { DestinationPolicy } from './allowed-urls.ts';

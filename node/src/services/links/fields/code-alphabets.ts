@@ -2,8 +2,8 @@
 // Applies `links.unambiguousCodes` to derived codes (docs/spec/derived-codes.md).
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { alphabets } from '../../../core/statemachine/codes/code-space.ts';
-import type { Alphabet } from '../../../core/statemachine/codes/code-space.ts';
+import { alphabets } from '../../../core/links/codes/code-space.ts';
+import type { Alphabet } from '../../../core/links/codes/code-space.ts';
 import type { Sha256 } from '../../shared/dependencies.ts';
 import type { LinkPolicy } from './link-fields.ts';
 

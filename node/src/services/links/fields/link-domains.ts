@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates the domains in requests.
-import { domainLimits, findDomain, splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { shellWord } from '@shortlink/common/shell-word.ts';
+import { domainLimits, findDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import type { Domain } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import { readMap } from '../../shared/call-admin.ts';

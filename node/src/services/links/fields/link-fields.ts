@@ -3,7 +3,7 @@
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
+import type { LinkAttributeChanges } from '@shortlink/common/links/link-attributes.ts';
 import type { DestinationPolicy } from './allowed-urls.ts';
 import { describeCharacter } from './describe-character.ts';
 import type { LinkRetention } from './link-retention.ts';

@@ -2,7 +2,7 @@
 // Validates the values by which links are filtered. A value that no link can have is rejected, because an empty result
 // would look like an answer.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { attributeProblem, normalizeTag } from '@shortlink/common/link-attributes.ts';
+import { attributeProblem, normalizeTag } from '@shortlink/common/links/link-attributes.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { knownCode } from './link-codes.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides how long a deleted or expired link is kept.
-import { isRemoval } from '../../../core/statemachine/rows/link-history.ts';
-import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
+import { isRemoval } from '../../../core/links/rows/link-history.ts';
+import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 
 export interface LinkRetention {
   /** How long the history of a link is kept. Undefined means no limit. */

@@ -5,7 +5,7 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fitsUtf8, fromHex, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import type { LinkAttributeChanges } from '@shortlink/common/link-attributes.ts';
+import type { LinkAttributeChanges } from '@shortlink/common/links/link-attributes.ts';
 import type { Scrypt } from '../../../ports/scrypt.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';

@@ -6,7 +6,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { areLinksHeld } from '../../../core/cluster/retention-hold.ts';
-import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
+import type { ReadOp } from '../../../core/statemachine/reads/base/reads.ts';
 import { expiryIndexSuffix } from '../../../core/statemachine/rows/keys.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';

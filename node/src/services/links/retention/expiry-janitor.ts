@@ -11,7 +11,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { hasFields, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
-import type { ReadOp } from '../../../core/statemachine/reads/reads.ts';
+import type { ReadOp } from '../../../core/statemachine/reads/base/reads.ts';
 import { expiryIndexSuffix } from '../../../core/statemachine/rows/keys.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import { jsonRecords } from '../../records/json-records.ts';

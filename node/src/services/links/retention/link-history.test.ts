@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { beforeEach, expect, it } from 'vitest';
-import { newChangeService } from '../../changes/changes.ts';
-import type { ChangeService } from '../../changes/changes.ts';
+import { newChangeService } from '../../data/transactions/transactions.ts';
+import type { ChangeService } from '../../data/transactions/transactions.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import type { NewLink } from '../fields/link-fields.ts';

@@ -2,12 +2,12 @@
 // Erases a link with its history, visit count, clicks and shared reports, and reports how long copies of that data remain.
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
-import { eraseEntries } from '../../attention/storage/attention-records.ts';
-import { eraseClicks } from '../../click-storage/erase-clicks.ts';
-import { deleteClickEvents, redactEvents, UnfinishedPurge } from '../../events/link-events.ts';
-import { eraseReports } from '../../shared-reports/storage/report-records.ts';
+import { deleteClickEvents, redactEvents, UnfinishedPurge } from '../../admin/audit-log/link-events.ts';
+import { eraseEntries } from '../../analytics/attention/storage/attention-records.ts';
+import { eraseClicks } from '../../analytics/click-storage/erase-clicks.ts';
+import { eraseReports } from '../../analytics/shared-reports/storage/report-records.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { ownDedup, requestDedup } from '../../shared/idempotency-keys.ts';

@@ -5,22 +5,22 @@
 // codes keep their tombstones forever, so identical requests stop at the same unused code, and its shard lets only one
 // of them create it. Links with other codes are found through the search index, if it responds in time.
 import { defined } from '@shortlink/common/assert.ts';
-import { defaultDomain } from '@shortlink/common/domains.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
-import type { Alphabet } from '../../../core/statemachine/codes/code-space.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { defaultDomain } from '@shortlink/common/links/domains.ts';
+import type { Alphabet } from '../../../core/links/codes/code-space.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { LinkFilter } from '../../../ports/search-index.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { newRecordStore } from '../../records/records.ts';
 import type { RecordType } from '../../records/records.ts';
-import type { SearchService } from '../../search/search.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { alphabetsOf } from '../fields/code-alphabets.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
+import type { SearchService } from '../search/search.ts';
 import { derivedCode, isReusable } from './link-identity.ts';
 import type { WantedLink } from './link-identity.ts';
 import { stepsOf } from './offensive-steps.ts';

@@ -3,12 +3,12 @@
 // (docs/spec/derived-codes.md).
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, equalBytes, toHex } from '@shortlink/common/bytes.ts';
-import { defaultDomain, joinCode, splitCode } from '@shortlink/common/domains.ts';
-import { apiNameOf, optionNames, optionsOf } from '@shortlink/common/link-attributes.ts';
-import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
-import type { Alphabet } from '../../../core/statemachine/codes/code-space.ts';
-import { encodeAttributes } from '../../../core/statemachine/rows/attribute-block.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { defaultDomain, joinCode, splitCode } from '@shortlink/common/links/domains.ts';
+import { apiNameOf, optionNames, optionsOf } from '@shortlink/common/links/link-attributes.ts';
+import type { LinkOptions } from '@shortlink/common/links/link-attributes.ts';
+import type { Alphabet } from '../../../core/links/codes/code-space.ts';
+import { encodeAttributes } from '../../../core/links/rows/attribute-block.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import type { Sha256 } from '../../shared/dependencies.ts';
 import { writeOptionalNumber } from '../../shared/idempotency-keys.ts';
 import { inAlphabet } from '../fields/code-alphabets.ts';

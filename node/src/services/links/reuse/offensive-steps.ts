@@ -2,10 +2,10 @@
 // Keeps offensive words out of derived codes (docs/spec/derived-codes.md). A link may already have such a code, so the
 // code stays in its sequence. It only does not end the sequence if it is unused, and a substitute follows it.
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { joinCode, splitCode } from '@shortlink/common/domains.ts';
+import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
-import { alphabets } from '../../../core/statemachine/codes/code-space.ts';
-import { isOffensive } from '../../../core/statemachine/codes/offensive-codes.ts';
+import { alphabets } from '../../../core/links/codes/code-space.ts';
+import { isOffensive } from '../../../core/links/codes/offensive-codes.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 
 export interface Step {

@@ -6,9 +6,9 @@
 // Without a quorum, a miss is only known to have been true some time ago. A template or a lower-case code may then
 // still redirect, with that age, but every other outcome is `unavailable`.
 import { defined } from '@shortlink/common/assert.ts';
-import { joinCode } from '@shortlink/common/domains.ts';
-import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import { acceptsRemainder, remainderOf } from '@shortlink/common/url-template.ts';
+import { joinCode } from '@shortlink/common/links/domains.ts';
+import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
+import { acceptsRemainder, remainderOf } from '@shortlink/common/links/url-template.ts';
 import { isCodePath } from '../fields/link-codes.ts';
 import { pastedCode } from './pasted-code.ts';
 import type { Resolution, Resolver } from './redirect.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
+import { VisitorClassifier } from '../../analytics/visitors/visitors.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
-import { VisitorClassifier } from '../../visitors/visitors.ts';
 import { LinkGate } from './link-gate.ts';
 
 const request = { code: 'a', head: '', peerAddress: '192.0.2.1', form: { password: '', id: '' } };

@@ -4,18 +4,18 @@
 // password, confirmation, rules, path and query. The visit is counted last, so a wrong password or a link
 // preview never counts towards the limit.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { optionAttributes } from '@shortlink/common/link-attributes.ts';
-import { RateLimiter } from '@shortlink/common/rate-limiter.ts';
-import { ruleConditions } from '@shortlink/common/redirect-rules.ts';
-import type { RedirectRule, VisitorTraits } from '@shortlink/common/redirect-rules.ts';
-import { withRemainder } from '@shortlink/common/url-template.ts';
-import type { ConditionalLink } from '../../../core/statemachine/reads/resolution.ts';
+import { optionAttributes } from '@shortlink/common/links/link-attributes.ts';
+import { ruleConditions } from '@shortlink/common/links/redirect-rules.ts';
+import type { RedirectRule, VisitorTraits } from '@shortlink/common/links/redirect-rules.ts';
+import { withRemainder } from '@shortlink/common/links/url-template.ts';
+import { RateLimiter } from '@shortlink/common/throttling/rate-limiter.ts';
+import type { ConditionalLink } from '../../../core/links/reads/resolution.ts';
 import { callWithin } from '../../../ports/deadline.ts';
 import type { Scrypt } from '../../../ports/scrypt.ts';
+import { clientNetwork } from '../../analytics/visitors/client-network.ts';
+import type { ClientAddress } from '../../analytics/visitors/client-network.ts';
+import type { VisitorClassifier } from '../../analytics/visitors/visitors.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
-import { clientNetwork } from '../../visitors/client-network.ts';
-import type { ClientAddress } from '../../visitors/client-network.ts';
-import type { VisitorClassifier } from '../../visitors/visitors.ts';
 import { isPassword } from '../fields/passwords.ts';
 import { SubmittedForms, takeVisit, usedVisits } from './visit-limits.ts';
 import type { Submission } from './visit-limits.ts';

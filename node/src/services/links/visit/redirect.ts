@@ -3,14 +3,14 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
-import { isLinkCode } from '../../../core/statemachine/codes/link-code.ts';
-import { extrasOf } from '../../../core/statemachine/reads/resolution.ts';
+import { isLinkCode } from '../../../core/links/codes/link-code.ts';
+import { extrasOf } from '../../../core/links/reads/resolution.ts';
 import type {
   ConditionalLink,
   LinkExtras,
   LinkIdentity,
   LinkResolution,
-} from '../../../core/statemachine/reads/resolution.ts';
+} from '../../../core/links/reads/resolution.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { Consistency, ReadOptions, Shards } from '../../../ports/shards.ts';

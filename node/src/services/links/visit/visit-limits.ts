@@ -7,10 +7,10 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { LinkOptions } from '@shortlink/common/link-attributes.ts';
+import type { LinkOptions } from '@shortlink/common/links/link-attributes.ts';
+import { visitsOf, visitsSuffix } from '../../../core/links/rows/link-visits.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
-import { visitsOf, visitsSuffix } from '../../../core/statemachine/rows/link-visits.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import { newRecordStore } from '../../records/records.ts';
 import type { RecordStore } from '../../records/records.ts';

@@ -2,11 +2,11 @@
 // Keeps aliases from forming chains: the target must already exist and not be an alias, and a link that has aliases
 // cannot become one. Code reuse, concurrent writes and a failed lookup bypass this, so the redirect server
 // checks each target again.
-import { joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { aliasUrl, isAliasUrl, parseLinkUrl } from '@shortlink/common/link-aliases.ts';
-import { changedFields } from '../../../core/statemachine/rows/changed-fields.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { joinCode } from '@shortlink/common/links/domains.ts';
+import { aliasUrl, isAliasUrl, parseLinkUrl } from '@shortlink/common/links/link-aliases.ts';
+import { changedFields } from '../../../core/links/rows/changed-fields.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { areAliasesRecorded } from '../../records/scan-progress.ts';
 import { readHolders } from '../../shared/code-holders.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Blocks and unblocks a link. The state machine rejects every other change to a blocked link.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { individualCause } from '../../../core/statemachine/rows/link-block.ts';
+import { individualCause } from '../../../core/links/rows/blocked-link.ts';
 import { readHolders } from '../../shared/code-holders.ts';
 import type { MutationOptions, WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';

@@ -3,8 +3,8 @@
 // `newCreateMany` hashes their passwords, and `createAll` states the remaining stages. Each stage settles the requests
 // that it rejects, and passes on the others. Read `propose-links.ts` next.
 import { defined } from '@shortlink/common/assert.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { requestKey } from '../../shared/idempotency-keys.ts';

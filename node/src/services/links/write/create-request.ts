@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The forms that a request to create a link takes before and after validation, and its outcome.
 import type { ServiceError } from '@shortlink/common/errors.ts';
+import type { CreateLink } from '../../../core/links/commands/create-link.ts';
 import type { WithActors } from '../../../core/statemachine/commands/base/actors.ts';
-import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { Caller } from '../../shared/dependencies.ts';
 import type { NewLink } from '../fields/link-fields.ts';

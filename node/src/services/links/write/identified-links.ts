@@ -4,10 +4,10 @@
 // The first request stores a random code in the ID's record. Concurrent requests, and those after a crash, use that code
 // too, and its shard lets only one of them create the link. The others look again, and find it.
 import { defined } from '@shortlink/common/assert.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
-import { codeDrawsMax } from '../../../core/statemachine/codes/draw-codes.ts';
-import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
+import { codeDrawsMax } from '../../../core/links/codes/draw-codes.ts';
+import type { CreateLink } from '../../../core/links/commands/create-link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Explains why a link that was saved will not do what its author probably intended. These are warnings, because
 // such a link is valid, and may be intended.
-import { splitWarning } from '@shortlink/common/ab-tests.ts';
-import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { splitWarning } from '@shortlink/common/links/ab-tests.ts';
+import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { pathOptionsProblem } from '../fields/check-attributes.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 import { loopWarnings } from '../fields/own-path.ts';

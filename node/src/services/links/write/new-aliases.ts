@@ -3,15 +3,15 @@
 // node generates it instead of the shard's leader.
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
-import { joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
+import { joinCode } from '@shortlink/common/links/domains.ts';
+import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import { shardOf } from '../../../core/cluster/cluster-map.ts';
-import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from '../../../core/statemachine/codes/code-space.ts';
-import { codeDrawsMax } from '../../../core/statemachine/codes/draw-codes.ts';
-import { isOffensive } from '../../../core/statemachine/codes/offensive-codes.ts';
-import { routingPoint } from '../../../core/statemachine/codes/routing-point.ts';
-import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
+import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from '../../../core/links/codes/code-space.ts';
+import { codeDrawsMax } from '../../../core/links/codes/draw-codes.ts';
+import { isOffensive } from '../../../core/links/codes/offensive-codes.ts';
+import { routingPoint } from '../../../core/links/codes/routing-point.ts';
+import type { CreateLink } from '../../../core/links/commands/create-link.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { readHolders } from '../../shared/code-holders.ts';

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates new links and builds their create commands.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { defaultDomain, joinCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { attributesOf } from '@shortlink/common/link-attributes.ts';
-import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/link-attributes.ts';
+import { defaultDomain, joinCode } from '@shortlink/common/links/domains.ts';
+import { attributesOf } from '@shortlink/common/links/link-attributes.ts';
+import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import type { CreateLink } from '../../../core/links/commands/create-link.ts';
+import type { CreateLinks } from '../../../core/links/commands/create-links.ts';
+import { encodeAttributes } from '../../../core/links/rows/attribute-block.ts';
+import { writeNewLink } from '../../../core/links/rows/new-link-rows.ts';
 import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
-import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
-import type { CreateLinks } from '../../../core/statemachine/commands/links/create-links.ts';
-import { encodeAttributes } from '../../../core/statemachine/rows/attribute-block.ts';
-import { writeNewLink } from '../../../core/statemachine/rows/new-link-rows.ts';
 import type { Caller } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import {

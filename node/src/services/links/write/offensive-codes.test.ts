@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isOffensive } from '../../../core/statemachine/codes/offensive-codes.ts';
-import { offensiveWords } from '../../../core/statemachine/codes/offensive-words.gen.ts';
-import { newImportLinks } from '../../import-export/import-links.ts';
+import { isOffensive } from '../../../core/links/codes/offensive-codes.ts';
+import { offensiveWords } from '../../../core/links/codes/offensive-words.gen.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import type { NewLink } from '../fields/link-fields.ts';
+import { newImportLinks } from '../import-export/import-links.ts';
 import { newLinksService } from '../links.ts';
 
 const options = { deadlineMs: Infinity };

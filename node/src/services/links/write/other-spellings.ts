@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Warns of a new lower-case code on a case-insensitive domain that shares its name with a link that has capitals.
 // Without an index, only the usual spellings are found: `Menu` and `MENU` for `menu`.
-import { joinCode, splitCode } from '@shortlink/common/domains.ts';
-import { isLinkCode } from '../../../core/statemachine/codes/link-code.ts';
+import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
+import { isLinkCode } from '../../../core/links/codes/link-code.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { readHolders } from '../../shared/code-holders.ts';

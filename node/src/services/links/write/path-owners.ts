@@ -6,9 +6,9 @@
 // The redirect server's own `findLink` resolves the affected paths without the new code and with it, so the two cannot
 // disagree. Links that are disabled or removed count as if they redirected, because their owners can revive them.
 import { defined } from '@shortlink/common/assert.ts';
-import { defaultDomain, splitCode } from '@shortlink/common/domains.ts';
-import { isAliasUrl } from '@shortlink/common/link-aliases.ts';
-import { acceptsRemainder } from '@shortlink/common/url-template.ts';
+import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
+import { acceptsRemainder } from '@shortlink/common/links/url-template.ts';
 import type { Holder } from '../../shared/code-holders.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 import { findLink } from '../visit/find-link.ts';

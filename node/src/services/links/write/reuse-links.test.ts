@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { booleanOptionNames } from '@shortlink/common/link-attributes.ts';
+import { booleanOptionNames } from '@shortlink/common/links/link-attributes.ts';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { newImportLinks } from '../../import-export/import-links.ts';
-import type { ImportOptions } from '../../import-export/import-plan.ts';
-import type { ImportedLink } from '../../import-export/imported-link.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { memorySearch } from '../../testing/memory-search.ts';
 import type { NewLink } from '../fields/link-fields.ts';
+import { newImportLinks } from '../import-export/import-links.ts';
+import type { ImportOptions } from '../import-export/import-plan.ts';
+import type { ImportedLink } from '../import-export/imported-link.ts';
 import { newLinksService } from '../links.ts';
 import type { LinksService } from '../links.ts';
 import type { FinderDependencies } from '../reuse/link-finder.ts';

@@ -2,7 +2,7 @@
 // Completes the creates that have `reuse`: returns the links that exist, and creates the others under their derived
 // codes. A request that loses a code to a concurrent request looks again, and normally finds the winner's link.
 import { defined } from '@shortlink/common/assert.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
 import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { requestKey } from '../../shared/idempotency-keys.ts';

@@ -9,7 +9,7 @@ import { concatBytes, fromHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { regionOf, writingRegion } from '../../../core/cluster/regions.ts';
-import { codeSpace } from '../../../core/statemachine/codes/code-space.ts';
+import { codeSpace } from '../../../core/links/codes/code-space.ts';
 import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds rules that no visitor can match.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { ruleConditions } from '@shortlink/common/redirect-rules.ts';
-import type { RedirectRule } from '@shortlink/common/redirect-rules.ts';
+import { ruleConditions } from '@shortlink/common/links/redirect-rules.ts';
+import type { RedirectRule } from '@shortlink/common/links/redirect-rules.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 
 /** Codes that Unicode's CLDR names, but that are not countries. No visitor from France matches EU. */

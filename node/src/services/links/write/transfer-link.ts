@@ -2,7 +2,7 @@
 // Assigns a link to another creator.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { checkRevision } from '../../shared/check-revision.ts';
 import { readHolders } from '../../shared/code-holders.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';

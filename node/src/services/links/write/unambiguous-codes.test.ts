@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { beforeEach, describe, expect, test } from 'vitest';
-import { newImportLinks } from '../../import-export/import-links.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import { inAlphabet } from '../fields/code-alphabets.ts';
 import type { NewLink } from '../fields/link-fields.ts';
+import { newImportLinks } from '../import-export/import-links.ts';
 import { newLinksService } from '../links.ts';
 
 const options = { deadlineMs: Infinity };

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
-import { newChangeService } from '../../changes/changes.ts';
-import { newImportLinks } from '../../import-export/import-links.ts';
+import { newChangeService } from '../../data/transactions/transactions.ts';
 import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
 import { HostLists } from '../fields/host-lists.ts';
+import { newImportLinks } from '../import-export/import-links.ts';
 import { newLinksService } from '../links.ts';
 import type { SavedLink } from './link-warnings.ts';
 

@@ -15,22 +15,22 @@
 //
 // The reads are not atomic with the write, so two concurrent creates may both succeed.
 import { defined } from '@shortlink/common/assert.ts';
-import { splitCode } from '@shortlink/common/domains.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isAliasUrl, parseLinkUrl } from '@shortlink/common/link-aliases.ts';
-import { attributesOf } from '@shortlink/common/link-attributes.ts';
-import { acceptsRemainder } from '@shortlink/common/url-template.ts';
-import type { PathOptions } from '@shortlink/common/url-template.ts';
-import { userIdOf } from '@shortlink/common/user-ids.ts';
-import type { CreateLink } from '../../../core/statemachine/commands/links/create-link.ts';
-import type { DeleteLink } from '../../../core/statemachine/commands/links/delete-link.ts';
-import type { TransferLink } from '../../../core/statemachine/commands/links/transfer-link.ts';
-import type { UpdateLink } from '../../../core/statemachine/commands/links/update-link.ts';
-import { withAttributeChanges } from '../../../core/statemachine/rows/attribute-block.ts';
-import { withBlock } from '../../../core/statemachine/rows/link-block.ts';
-import type { LinkVersion } from '../../../core/statemachine/rows/link-history.ts';
-import { isExpired } from '../../../core/statemachine/rows/link-row.ts';
-import type { Link } from '../../../core/statemachine/rows/link.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
+import { isAliasUrl, parseLinkUrl } from '@shortlink/common/links/link-aliases.ts';
+import { attributesOf } from '@shortlink/common/links/link-attributes.ts';
+import { acceptsRemainder } from '@shortlink/common/links/url-template.ts';
+import type { PathOptions } from '@shortlink/common/links/url-template.ts';
+import { userIdOf } from '@shortlink/common/people/user-ids.ts';
+import type { CreateLink } from '../../../core/links/commands/create-link.ts';
+import type { DeleteLink } from '../../../core/links/commands/delete-link.ts';
+import type { TransferLink } from '../../../core/links/commands/transfer-link.ts';
+import type { UpdateLink } from '../../../core/links/commands/update-link.ts';
+import { withAttributeChanges } from '../../../core/links/rows/attribute-block.ts';
+import { withBlock } from '../../../core/links/rows/blocked-link.ts';
+import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
+import { isExpired } from '../../../core/links/rows/link-row.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { holderOf, readHolders } from '../../shared/code-holders.ts';
 import type { Holder } from '../../shared/code-holders.ts';
@@ -46,9 +46,9 @@ import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { pastedCode } from '../visit/pasted-code.ts';
 import { aliasErrors, checkAliasChange, checkBlockedAlias, reuseErrors } from './alias-rules.ts';
 import type { Alias } from './alias-rules.ts';
-import { checkNotBanned, checkPlacement } from './brand-rules.ts';
 import type { CreateContext } from './new-links.ts';
 import { divertedCodes, matchesOneCase, relatedCodes } from './path-owners.ts';
+import { checkNotBanned, checkPlacement } from './restrictions.ts';
 import { checkRules, ruleProblems } from './rule-problems.ts';
 
 interface Creation extends Pick<Alias, 'mayPrecedeTarget'> {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import type { Draw } from '../../codes/draw-codes.ts';
+import type { Draw } from '../../../links/codes/draw-codes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { PointRow } from '../../rows/keys.ts';
 import type { ApplyContext } from './apply-context.ts';

@@ -2,7 +2,7 @@
 // Validates fields that several commands share. Each function returns the reason why a field is invalid, or undefined.
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { isLinkCode } from '../../codes/link-code.ts';
+import { isLinkCode } from '../../../links/codes/link-code.ts';
 
 export function codeProblem(code: string): string | undefined {
   return isLinkCode(code) ? undefined : 'code is not a link code';

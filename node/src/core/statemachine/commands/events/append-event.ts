@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records a sign-in or an administrative request in the audit log.
+import { eventTypes, isLinkEvent } from '@shortlink/common/admin/audit-events.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
-import { eventTypes, isLinkEvent } from '@shortlink/common/events.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { eventIdProblem, eventSuffix } from '../../rows/event-row.ts';
 import type { AuditEvent } from '../../rows/event-row.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
-import type { KvRow } from '../../reads/reads.ts';
+import type { KvRow } from '../../reads/base/reads.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { newGeneration } from '../../state/shard-state.ts';
 import { kvBatch, kvDelete, kvPut, operation } from '../../testing/commands.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds and replaces the rows of records while a command is applied.
-import { recordIndexes } from '../../rows/indexes.ts';
+import { recordIndexes } from '../../../links/rows/indexes.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { decodeRecordRow, encodeRecordRow, recordTombstone } from '../../rows/record-row.ts';
 import type { RecordRow } from '../../rows/record-row.ts';

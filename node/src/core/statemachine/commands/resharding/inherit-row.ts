@@ -5,14 +5,14 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { equalBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { linkIndexes, recordIndexes } from '../../../links/rows/indexes.ts';
+import type { IndexForm, IndexSpec } from '../../../links/rows/indexes.ts';
+import { decodeLinkRow } from '../../../links/rows/link-row.ts';
+import type { LinkRow } from '../../../links/rows/link-row.ts';
 import { isCopiedRow } from '../../rows/copied-row.ts';
 import type { CopiedRow, IndexTombstone, InheritedRow, RowName } from '../../rows/copied-row.ts';
-import { linkIndexes, recordIndexes } from '../../rows/indexes.ts';
-import type { IndexForm, IndexSpec } from '../../rows/indexes.ts';
 import { idempotencyKey, namespaces } from '../../rows/keys.ts';
 import { decodeKvValue, encodeKvValue } from '../../rows/kv-row.ts';
-import { decodeLinkRow } from '../../rows/link-row.ts';
-import type { LinkRow } from '../../rows/link-row.ts';
 import { isPartsName } from '../../rows/message-parts.ts';
 import { decodeRecordRow, recordKinds, recordTombstone } from '../../rows/record-row.ts';
 import type { RecordRow } from '../../rows/record-row.ts';

@@ -3,7 +3,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { bucketMs, resolutions } from '@shortlink/common/series.ts';
+import { bucketMs, resolutions } from '@shortlink/common/data/series.ts';
 import { namespaces } from '../../rows/keys.ts';
 import type { PointRow } from '../../rows/keys.ts';
 import { unexpired } from '../../rows/record-row.ts';

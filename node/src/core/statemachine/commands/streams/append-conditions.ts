@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks an append against the producer's history and the writer's preconditions.
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
-import { isJson } from '@shortlink/common/json-type.ts';
+import { isJson } from '@shortlink/common/data/json-type.ts';
 import type { StreamResult } from '../../results/stream-result.ts';
 import { countOfMessages } from '../../rows/stream-batch.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';

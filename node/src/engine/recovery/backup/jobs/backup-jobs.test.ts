@@ -2,7 +2,7 @@
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { formatTokenId } from '@shortlink/common/token-id.ts';
+import { formatTokenId } from '@shortlink/common/people/token-id.ts';
 import { describe, expect, it } from 'vitest';
 import type { ObjectFaults } from '../../../../../sim/object-store/object-faults.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';

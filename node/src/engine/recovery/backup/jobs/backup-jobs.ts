@@ -7,8 +7,8 @@
 // be restarted at any point, so a new leader simply claims the interrupted job again.
 //
 // A verification can take days, so it has its own lane, pauses while a backup runs, and saves its position.
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { reportedState } from '../../../../core/backup/backup-evidence.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the dependencies that backups need in addition to `ChunkContext`, and the context of a running job.
-import type { HealthProblem } from '@shortlink/common/health-states.ts';
+import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { BackupPolicy, BackupProblem } from '../../../../core/backup/backup-policy.ts';
 import type { BackupJob, BackupState, DamagedObject } from '../../../../core/backup/backup-state.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { checkBackupName, latestBackup } from '@shortlink/common/admin/backup-name.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { checkBackupName, latestBackup } from '@shortlink/common/backup-name.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { reportedState, warningOf } from '../../../../core/backup/backup-evidence.ts';
 import { backupManifestName } from '../../../../core/backup/backup-names.ts';

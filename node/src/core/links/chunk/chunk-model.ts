@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// Encodes the dictionaries and tables (URL prefixes, creators, times) that a chunk stores once for all its blocks.
+import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import type { ChunkCodec } from '../../chunk/format/chunk-codec.ts';
+import { chunkLimits } from '../../chunk/format/chunk-limits.ts';
+import { readFrame, writeFrame } from '../../chunk/format/frame.ts';
+import type { Compression } from '../../chunk/format/frame.ts';
+import { decodeNumbers, encodeNumbers, unzigzag, zigzag } from '../../chunk/format/number-column.ts';
+import { CreatorTable } from './creator-table.ts';
+import type { ReadableLinkModel, WritableLinkModel } from './link-model.ts';
+import { Timeline } from './timeline.ts';
+import type { TimelineKnot } from './timeline.ts';
+import { UrlPrefixes } from './url-prefixes.ts';
+
+/** Data that all blocks of a chunk share and that is needed to decode them. */
+export interface ChunkModel {
+  readonly links: ReadableLinkModel;
+  /** The dictionary for generic row blocks. */
+  readonly rowDictionary: Uint8Array | undefined;
+  /** Approximate memory after decoding. */
+  readonly memoryBytes: number;
+}
+
+export interface WritableChunkModel {
+  /** Undefined if the chunk has no links. */
+  readonly links: WritableLinkModel | undefined;
+  readonly rowDictionary: Uint8Array | undefined;
+}
+
+export function encodeChunkModel({ links, rowDictionary }: WritableChunkModel, compression: Compression): Uint8Array {
+  const writer = new ByteWriter();
+  const prefixes = links?.prefixes.list ?? [];
+  writer.varint(prefixes.length);
+  for (const prefix of prefixes) writer.bytes(prefix);
+  writeTimeline(writer, links?.timeline.knots() ?? []);
+  writer.varint(links?.creators.count ?? 0);
+  writeFrame(writer, links?.creators.names() ?? empty, compression);
+  writeFrame(writer, links?.dictionary ?? empty, compression);
+  writeFrame(writer, rowDictionary ?? empty, compression);
+  return writer.finish();
+}
+
+/**
+ * Decodes a model.
+ * @throws DecodeError
+ */
+export function decodeChunkModel(bytes: Uint8Array, codec: ChunkCodec): ChunkModel {
+  const reader = new ByteReader(bytes);
+  const prefixes = new UrlPrefixes(readPrefixes(reader));
+  const timeline = readTimeline(reader);
+  const creatorCount = countOf(reader, chunkLimits.creatorsMax, 'creators');
+  const names = readFrame(reader, { codec, maxBytes: chunkLimits.creatorsMaxBytes });
+  const creators = new CreatorTable(names, creatorCount);
+  const dictionary = readDictionary(reader, codec);
+  const rowDictionary = readDictionary(reader, codec);
+  reader.end();
+  const dictionaryBytes = (dictionary?.length ?? 0) + (rowDictionary?.length ?? 0);
+  const memoryBytes = timeline.memoryBytes + creators.memoryBytes + dictionaryBytes;
+  return { links: { prefixes, timeline, creators, dictionary }, rowDictionary, memoryBytes };
+}
+
+const empty = new Uint8Array(0);
+
+function readPrefixes(reader: ByteReader): Uint8Array[] {
+  const count = countOf(reader, chunkLimits.urlPrefixesMax, 'URL prefixes');
+  return Array.from({ length: count }, () => {
+    const prefix = reader.bytes();
+    if (prefix.length === 0 || prefix.length > chunkLimits.urlPrefixMaxBytes)
+      throw new DecodeError(`invalid URL prefix length ${prefix.length}`);
+    return prefix;
+  });
+}
+
+/**
+ * Writes the timeline's knots as two delta-encoded columns. The first holds `revision - previousRevision - 1` for each
+ * knot, and the second holds the zigzag-encoded time deltas.
+ */
+function writeTimeline(writer: ByteWriter, knots: readonly TimelineKnot[]): void {
+  const revisions: number[] = [];
+  const times: number[] = [];
+  let last: TimelineKnot = { revision: -1, timeMs: 0 };
+  for (const knot of knots) {
+    revisions.push(knot.revision - last.revision - 1);
+    times.push(zigzag(knot.timeMs - last.timeMs));
+    last = knot;
+  }
+  writer.varint(knots.length).bytes(encodeNumbers(revisions)).bytes(encodeNumbers(times));
+}
+
+function readTimeline(reader: ByteReader): Timeline {
+  const count = countOf(reader, chunkLimits.timelineMaxKnots, 'knots');
+  const revisions = decodeNumbers(reader.bytes(), count);
+  const times = decodeNumbers(reader.bytes(), count);
+  const knots: TimelineKnot[] = [];
+  let revision = -1;
+  let timeMs = 0;
+  for (let i = 0; i < count; i++) {
+    revision += (revisions[i] ?? 0) + 1;
+    timeMs += unzigzag(times[i] ?? 0);
+    if (!Number.isSafeInteger(revision) || !Number.isSafeInteger(timeMs))
+      throw new DecodeError('a timeline point exceeds 2^53');
+    knots.push({ revision, timeMs });
+  }
+  return new Timeline(knots);
+}
+
+function readDictionary(reader: ByteReader, codec: ChunkCodec): Uint8Array | undefined {
+  const bytes = readFrame(reader, { codec, maxBytes: chunkLimits.dictionaryMaxBytes });
+  return bytes.length === 0 ? undefined : bytes;
+}
+
+function countOf(reader: ByteReader, max: number, what: string): number {
+  const count = reader.varint();
+  if (count > max) throw new DecodeError(`found ${count} ${what}, but the limit is ${max}`);
+  return count;
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+// Specifies the reads of one link and of a creator's links.
+import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { fitsUtf8 } from '@shortlink/common/bytes.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
+import type { ReadSpec, ResultSpec } from '../../statemachine/reads/base/read-spec.ts';
+import type { ReadOpOf, ReadResultOf } from '../../statemachine/reads/base/reads.ts';
+import { getRow } from '../../statemachine/reads/base/tiers.ts';
+import { linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
+import {
+  readFlag,
+  readName,
+  writeFlag,
+  readList,
+  readOptional,
+  readOptionalNumber,
+  readPositive,
+  writeList,
+  writeOptional,
+  writeOptionalNumber,
+} from '../../statemachine/rows/wire-fields.ts';
+import { decodeLinkRow, expiredUrlOf, isBlocked, isExpired, linkIn } from '../rows/link-row.ts';
+import { deadReasons, readLink, writeLink } from '../rows/link.ts';
+import type { DeadReason } from '../rows/link.ts';
+import { listLinks, listLinksByTime } from './list-links.ts';
+
+export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
+  number: 1,
+  write: (writer, { code }) => void writer.text(code),
+  read: (reader) => ({ type: 'link', code: reader.text() }),
+  revealedLink: ({ code }) => ({ code }),
+  routingKey: ({ code }) => linkSuffix(code),
+  execute: ({ code }, tiers, { state }) =>
+    linkResultOf(code, getRow(tiers, namespaces.link, linkSuffix(code)), state.timeMs),
+};
+
+export const linkVisitRead: ReadSpec<ReadOpOf<'linkVisit'>> = {
+  number: 73,
+  write: (writer, { code }) => void writer.text(code),
+  read: (reader) => ({ type: 'linkVisit', code: reader.text() }),
+  revealedLink: ({ code }) => ({ code }),
+  routingKey: ({ code }) => linkSuffix(code),
+  execute({ code }, tiers, { state }) {
+    const value = getRow(tiers, namespaces.link, linkSuffix(code));
+    const result = linkResultOf(code, value, state.timeMs);
+    if (value === undefined || result.kind !== 'gone') return result;
+    const row = decodeLinkRow(code, value);
+    if (isBlocked(row)) return { ...result, isBlocked: true };
+    const url = linkIn(row)?.url;
+    return result.expiredUrl !== undefined && isAliasUrl(url) ? { ...result, aliasUrl: url } : result;
+  },
+};
+
+/** Returns the result of reading a link whose row has this value, at this shard time. */
+export function linkResultOf(
+  code: string,
+  value: Uint8Array | undefined,
+  timeMs: number,
+): ReadResultOf<'link' | 'gone' | 'notFound'> {
+  if (value === undefined) return { kind: 'notFound' };
+  const row = decodeLinkRow(code, value);
+  if (row.kind === 'dead') return gone(row.dead.reason, row.dead.expiredUrl);
+  const { link } = row;
+  if (isExpired(link, timeMs)) return gone('expired', expiredUrlOf(link));
+  return (link.validFromMs ?? 0) > timeMs ? { kind: 'link', link, isEarly: true } : { kind: 'link', link };
+}
+
+function gone(reason: DeadReason, expiredUrl: string | undefined): ReadResultOf<'gone'> {
+  return expiredUrl === undefined ? { kind: 'gone', reason } : { kind: 'gone', reason, expiredUrl };
+}
+
+export const linkResult: ResultSpec<ReadResultOf<'link'>> = {
+  number: 1,
+  write(writer, { link, isEarly }) {
+    writeLink(writer, link);
+    if (link.validFromMs !== undefined) writeFlag(writer, isEarly === true);
+  },
+  read(reader) {
+    const link = readLink(reader);
+    const isEarly = link.validFromMs !== undefined && readFlag(reader);
+    return isEarly ? { kind: 'link', link, isEarly } : { kind: 'link', link };
+  },
+};
+
+/** The wire format uses the array index, so never reorder this list. */
+const goneForms = [...deadReasons, 'expiredWithUrl', 'expiredAlias', 'blocked'] as const;
+
+export const goneResult: ResultSpec<ReadResultOf<'gone'>> = {
+  number: 3,
+  write(writer, { reason, expiredUrl, aliasUrl, isBlocked: blocked }) {
+    if (blocked === true) writer.uint8(goneForms.indexOf('blocked')).uint8(deadReasons.indexOf(reason));
+    else if (expiredUrl === undefined) writer.uint8(goneForms.indexOf(reason));
+    else if (aliasUrl === undefined) writer.uint8(goneForms.indexOf('expiredWithUrl')).text(expiredUrl);
+    else writer.uint8(goneForms.indexOf('expiredAlias')).text(expiredUrl).text(aliasUrl);
+  },
+  read(reader) {
+    const form = readName(reader, goneForms);
+    switch (form) {
+      case 'blocked':
+        return { kind: 'gone', reason: readName(reader, deadReasons), isBlocked: true };
+      case 'expiredWithUrl':
+        return gone('expired', reader.text());
+      case 'expiredAlias':
+        return { kind: 'gone', reason: 'expired', expiredUrl: reader.text(), aliasUrl: reader.text() };
+      default:
+        return gone(form, undefined);
+    }
+  },
+};
+
+export const linkBlockRead: ReadSpec<ReadOpOf<'linkBlock'>> = {
+  number: 66,
+  write: (writer, { code }) => void writer.text(code),
+  read: (reader) => ({ type: 'linkBlock', code: reader.text() }),
+  revealedLink: ({ code }) => ({ code }),
+  routingKey: ({ code }) => linkSuffix(code),
+  execute({ code }, tiers) {
+    const value = getRow(tiers, namespaces.link, linkSuffix(code));
+    return { kind: 'linkBlock', isBlocked: value !== undefined && isBlocked(decodeLinkRow(code, value)) };
+  },
+};
+
+export const linkBlockResult: ResultSpec<ReadResultOf<'linkBlock'>> = {
+  number: 66,
+  write: (writer, result) => writeFlag(writer, result.isBlocked),
+  read: (reader) => ({ kind: 'linkBlock', isBlocked: readFlag(reader) }),
+};
+
+export const linksRead: ReadSpec<ReadOpOf<'links'>> = {
+  number: 2,
+  write(writer, { creatorId, afterRevision, limit }) {
+    writer.text(creatorId).varint(afterRevision).varint(limit);
+  },
+  read(reader) {
+    const creatorId = reader.text();
+    const afterRevision = reader.varint();
+    // Larger values do not fit in a key of the creator index.
+    if (!fitsUtf8(creatorId, limits.creatorIdMaxBytes))
+      throw new DecodeError(`creatorId must have at most ${limits.creatorIdMaxBytes} bytes`);
+    if (afterRevision === Number.MAX_SAFE_INTEGER) throw new DecodeError('there is no revision after 2^53 - 1');
+    return { type: 'links', creatorId, afterRevision, limit: readPositive(reader, 'limit') };
+  },
+  revealedLink: () => 'any',
+  execute: (operation, tiers, { state }) => listLinks(tiers, operation, state.timeMs),
+};
+
+export const linksResult: ResultSpec<ReadResultOf<'links'>> = {
+  number: 4,
+  write(writer, { links, nextRevision }) {
+    writeList(writer, links, writeLink);
+    writeOptionalNumber(writer, nextRevision);
+  },
+  read: (reader) => ({ kind: 'links', links: readList(reader, readLink), nextRevision: readOptionalNumber(reader) }),
+};
+
+export const linksByTimeRead: ReadSpec<ReadOpOf<'linksByTime'>> = {
+  number: 52,
+  write: (writer, { creatorId, after, limit }) => void writer.text(creatorId).bytes(after).varint(limit),
+  read(reader) {
+    const creatorId = reader.text();
+    if (!fitsUtf8(creatorId, limits.creatorIdMaxBytes))
+      throw new DecodeError(`creatorId must have at most ${limits.creatorIdMaxBytes} bytes`);
+    return { type: 'linksByTime', creatorId, after: reader.bytes(), limit: readPositive(reader, 'limit') };
+  },
+  revealedLink: () => 'any',
+  execute: (operation, tiers, { state }) => listLinksByTime(tiers, operation, state.timeMs),
+};
+
+export const linksByTimeResult: ResultSpec<ReadResultOf<'linksByTime'>> = {
+  number: 53,
+  write(writer, { links, next }) {
+    writeList(writer, links, writeLink);
+    writeOptional(writer, next, (position) => writer.bytes(position));
+  },
+  read: (reader) => ({
+    kind: 'linksByTime',
+    links: readList(reader, readLink),
+    next: readOptional(reader, () => reader.bytes()),
+  }),
+};

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+// Erases the click statistics of a code after a purge or a reset. Nodes may still have buffered clicks that would
+// recreate a series, so each series head is first replaced by a marker that makes the shard ignore additions. The
+// marker never expires, because a backup of any age may hold segments with the link's clicks.
+import { assert, defined } from '@shortlink/common/assert.ts';
+import { keyAfter } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import { dropCommands } from '../../../core/links/clicks/commands/drop-clicks.ts';
+import { partitionOf, scanSegment } from '../../../core/links/clicks/rows/click-records.ts';
+import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
+import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
+import { erasedHead, seriesHeadKey } from '../../../core/statemachine/rows/series-row.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { currentMap, retryMoved, shardOfCode } from '../../shared/find-shard.ts';
+import { requestDedup } from '../../shared/idempotency-keys.ts';
+import { linkOfSeries, linkSeries, linkSeriesRange, turnedAwaySeries } from '../../shared/link-series.ts';
+import type { SeriesLetter, SeriesLink } from '../../shared/link-series.ts';
+import { failureOf } from '../../shared/result-errors.ts';
+import { StoredClicks } from './stored-clicks.ts';
+
+/**
+ * The number of records per proposal. It is small because a proposal includes the results of its chunk lookups, which
+ * contain whole buckets.
+ */
+const recordsPerProposal = 100;
+
+interface ErasedSeries {
+  readonly code: string;
+  /** The latest series gets a marker even if it does not exist yet, because its first clicks may still be buffered. */
+  readonly latest: SeriesLink | undefined;
+  /** Selects series by their revision. By default, those of every link that has used the code are erased. */
+  readonly includes?: (revision: Revision) => boolean;
+}
+
+/** @throws ServiceError */
+export async function eraseClicks(
+  dependencies: ServiceDependencies,
+  { code, latest, includes = () => true }: ErasedSeries,
+  options: CallOptions,
+): Promise<void> {
+  const { shards } = dependencies;
+  const isErased = (id: string): boolean => {
+    // The ID of a row or bucket continues after the two parts of its series ID.
+    const series = id.split('\0', 2).join('\0');
+    return includes(defined(linkOfSeries(series) ?? linkOfSeries(series, 't'), 'the link of a series').createRevision);
+  };
+  async function* keysOf(kind: RecordKind, letter: SeriesLetter = 'c'): AsyncGenerator<readonly Uint8Array[]> {
+    for await (const ids of recordIds(dependencies, kind, { code, letter }, options))
+      yield ids.filter(isErased).map((id) => recordSuffix(kind, id));
+  }
+  const write = async (keys: readonly Uint8Array[], value?: Uint8Array): Promise<void> => {
+    for (let at = 0; at < keys.length; at += recordsPerProposal) {
+      const commands = keys.slice(at, at + recordsPerProposal).map((key) => {
+        const dedup = requestDedup(dependencies, undefined, key);
+        return { type: 'writeRecord', dedup, key, value, expiresAtMs: undefined, ifRevision: undefined } as const;
+      });
+      for (const result of await shards.write(shardOfCode(currentMap(shards), code), commands, options))
+        if (result.kind !== 'kv') throw failureOf(result);
+    }
+  };
+  if (latest !== undefined) await write([linkSeries(latest)].filter(isErased).map(seriesHeadKey), erasedHead);
+  // An earlier series has no head yet if all of its clicks are in segments.
+  await write((await seriesInSegments(dependencies, code, options)).filter(isErased).map(seriesHeadKey), erasedHead);
+  for await (const keys of keysOf('seriesHead')) await write(keys, erasedHead);
+  for await (const keys of keysOf('seriesBucket')) await write(keys);
+  for await (const keys of keysOf('seriesHead', 't')) await write(keys, erasedHead);
+  if (latest !== undefined) await write([turnedAwaySeries(latest)].filter(isErased).map(seriesHeadKey), erasedHead);
+  for await (const keys of keysOf('seriesBucket', 't')) await write(keys);
+  // The marker also hides the link's entries in segments, which the next fold deletes.
+  for await (const keys of keysOf('clickRow'))
+    for (const command of dropCommands(keys))
+      await retryMoved(async () => shards.write(shardOfCode(currentMap(shards), code), [command], options));
+}
+
+async function seriesInSegments(
+  { shards }: ServiceDependencies,
+  code: string,
+  options: CallOptions,
+): Promise<string[]> {
+  const found = new Set<string>();
+  await retryMoved(async () => {
+    const reading = () => ({ ...options, consistency: 'linearizable' }) as const;
+    const stored = new StoredClicks(shards, shardOfCode(currentMap(shards), code), reading);
+    await stored.scanSegments(await stored.floor(), [partitionOf(linkSeriesRange(code).gte)], (segment) =>
+      scanSegment(segment, undefined, (series) => void (linkOfSeries(series)?.code === code && found.add(series))),
+    );
+  });
+  return [...found];
+}
+
+async function* recordIds(
+  { shards }: ServiceDependencies,
+  kind: RecordKind,
+  { code, letter }: { readonly code: string; readonly letter: SeriesLetter },
+  options: CallOptions,
+): AsyncGenerator<readonly string[]> {
+  const range = linkSeriesRange(code, letter);
+  const lt = recordSuffix(kind, range.lt);
+  for (let gte = recordSuffix(kind, range.gte); ;) {
+    // Expired records are included, because a correction of the time can bring them back.
+    const operations = [{ type: 'storedRecords', gte, lt } as const];
+    const [page] = await retryMoved(async () =>
+      shards.read(shardOfCode(currentMap(shards), code), operations, { ...options, consistency: 'linearizable' }),
+    );
+    assert(page?.kind === 'records', 'a record read returns records');
+    yield page.records.map(({ id }) => id);
+    if (page.next === undefined) return;
+    gte = keyAfter(recordSuffix(kind, page.next));
+  }
+}

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, test, vi } from 'vitest';
+import { hmacSha256 } from '../../../adapters/hmac.ts';
+import { callWithin } from '../../../ports/deadline.ts';
+import { newImportExportService } from '../../links/import-export/import-export.ts';
+import type { ImportedLink } from '../../links/import-export/imported-link.ts';
+import { newLinksService } from '../../links/links.ts';
+import { fakeDependencies } from '../../testing/fake-shards.ts';
+import { memorySearch } from '../../testing/memory-search.ts';
+import { dayMs } from '../click-storage/click-series.ts';
+import { ruleIdOf } from '../click-storage/combinations.ts';
+import { SharedReports } from '../shared-reports/shared-reports.ts';
+import { ClickService } from './clicks.ts';
+import type { ClickQuery } from './clicks.ts';
+import { clickCluster, nowMs, options, person } from './testing/click-cluster.ts';
+import { storeDailySums } from './testing/recorded-daily-sums.ts';
+
+const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
+const url = 'https://example.com/';
+const day = { interval: 'day', top: 100, includePrevious: true } as const;
+const times = <T>(length: number, make: (i: number) => T): T[] => Array.from({ length }, (_, i) => make(i));
+
+/** `clicks` treats a selection of more than four links as large, whereas `listing` reads every match. */
+function setUp({ maxLinks = 10_000, visitedLinks = 1000, keepDays = 0 } = {}) {
+  const { shards, tools, reader, record, fold } = clickCluster();
+  const links = newLinksService(tools, policy);
+  const search = memorySearch(tools, maxLinks);
+  const dependencies = { ...tools, links, search, reader };
+  const settings = { enabled: 'true', keepDays } as const;
+  const clicks = new ClickService({ ...dependencies, sumLimits: { batchLinks: 4, visitedLinks } }, settings);
+  const add = async (rows: readonly ImportedLink[]): Promise<void> => {
+    shards.nowMs++;
+    const filled = rows.map((row) => ({ url, creatorId: 'ann', ...row }));
+    await newImportExportService(tools, policy).import(filled, { ...options, onConflict: 'skip' });
+  };
+  const visit = async (code: string, count: number, daysAgo = 0, referrerHost = 'a.example'): Promise<void> => {
+    const link = await links.get(code, { ...options, consistency: 'linearizable' });
+    const visitor = { ...person, hasReferrer: true, referrerHost };
+    await record(
+      times(count, () => ({ link, visitor, atMs: nowMs - daysAgo * dayMs, destinationId: ruleIdOf(link.url) })),
+    );
+  };
+  const reports = new SharedReports({ hmacSha256, ...dependencies, clicks });
+  return {
+    shards,
+    reader,
+    links,
+    search,
+    clicks,
+    listing: new ClickService(dependencies, settings),
+    reports,
+    add,
+    visit,
+    fold,
+  };
+}
+
+/** Sixty imported links, of which the first twelve have one to twelve clicks. The first is then blocked, and the second deleted. */
+async function imported(limits?: Parameters<typeof setUp>[0]) {
+  const cluster = setUp(limits);
+  const codeOf = (i: number): string => `${i % 2 === 0 ? 'a' : 'z'}${i}`;
+  await cluster.add(
+    times(60, (i) => ({
+      code: codeOf(i),
+      url: i % 4 === 0 ? `${url}${i}` : `${url}?utm_campaign=summer`,
+      tags: i % 2 === 0 ? ['all', 'even'] : ['all'],
+      creatorId: i % 3 === 0 ? 'bob' : 'ann',
+      clicks: 1000,
+    })),
+  );
+  await cluster.visit('a20', 100, 40);
+  for (let i = 0; i < 12; i++) {
+    await cluster.visit(codeOf(i), i + 1);
+    if (i === 5) await cluster.fold();
+  }
+  await cluster.links.setBlocked('a0', true, options);
+  await cluster.links.delete('z1', options);
+  return cluster;
+}
+
+test('ranks links by their clicks in the period, and reads none without a visit in it', async () => {
+  const { clicks, search } = await imported();
+  const listed = vi.spyOn(search, 'links');
+  const read = vi.spyOn(search, 'byCodes');
+  expect(await clicks.stats({ interval: 'day', top: 2 }, options)).toMatchObject({
+    topLinks: [
+      { link: { code: 'z11' }, clicks: 12 },
+      { link: { code: 'a10' }, clicks: 11 },
+    ],
+    topTags: [
+      { name: 'all', clicks: 76 },
+      { name: 'even', clicks: 36 },
+    ],
+    utm: {
+      utmCampaign: [
+        { name: 'summer', clicks: 61 },
+        { name: 'none', clicks: 15 },
+      ],
+    },
+    coverage: { links: 59, linkClicks: 76, complete: true },
+    caveats: [],
+  });
+  expect(listed).not.toHaveBeenCalled();
+  expect(read.mock.calls.flatMap(([codes]) => codes)).toHaveLength(12);
+});
+
+test.each([
+  ['before', 40, true],
+  ['after', 0, true],
+  ['after', 0, false],
+])('visits %s the period (%i days ago, folded: %s) do not displace its links', async (_, daysAgo, isFolded) => {
+  const { clicks, search, shards, add, visit, fold } = setUp();
+  await add(times(20, (i) => ({ code: `a${i}`, tags: ['t'] })));
+  await visit('a0', 1, 10);
+  await fold();
+  for (let i = 1; i < 20; i++) await visit(`a${i}`, 2, daysAgo);
+  if (isFolded) await fold();
+  const byCodes = search.byCodes.bind(search);
+  vi.spyOn(search, 'byCodes').mockImplementation(async (codes) => {
+    shards.nowMs += 500 * codes.length;
+    return byCodes(codes, options);
+  });
+  const date = { ms: nowMs - 10 * dayMs, isDate: true };
+  const stats = async (tag?: string) =>
+    clicks.stats({ ...day, from: date, to: date, tag }, callWithin(fakeDependencies(shards).clock, 5000));
+  const exact = { period: { clicks: 1 }, topLinks: [{ link: { code: 'a0' } }], topTags: [{ clicks: 1 }] };
+  expect(await stats()).toMatchObject({ ...exact, caveats: [] });
+  // The all-time total of a tag needs the other links too.
+  expect(await stats('t')).toMatchObject({ ...exact, caveats: ['linksOmitted'] });
+});
+
+test('ranks the links whose visits are in daily sums', async () => {
+  const { clicks, shards, links, add } = setUp();
+  await add(times(6, (i) => ({ code: `a${i}` })));
+  for (let i = 0; i < 6; i++)
+    await storeDailySums(shards, await links.get(`a${i}`, { ...options, consistency: 'linearizable' }), {
+      '2030-03-12': { n: 1, 'h:12': 1 },
+    });
+  expect((await clicks.stats(day, options)).topLinks).toHaveLength(6);
+});
+
+test('a large selection has the figures that reading every match gives, for any caller', async () => {
+  const { clicks, listing } = await imported();
+  const selectors: Partial<ClickQuery>[] = [
+    {},
+    { tag: ' EVEN' },
+    { tags: ['even', 'all'] },
+    { creatorId: 'bob', currentLinks: true },
+    { domain: 'default' },
+    { utmCampaign: 'Summer' },
+    { utmCampaign: 'none' },
+    { tag: 'all', referrer: ['b.example'] },
+  ];
+  for (const selector of selectors)
+    for (const ifCreator of [undefined, 'bob']) {
+      const statsOf = async (service: ClickService) => {
+        const { caveats, ...stats } = await service.stats({ ...day, ...selector }, { ...options, ifCreator });
+        return { ...stats, caveats: caveats.filter((one) => one !== 'totalsUnfiltered') };
+      };
+      expect(await statsOf(clicks), JSON.stringify(selector)).toEqual(await statsOf(listing));
+      expect(await statsOf(clicks.within(() => true))).toEqual(await statsOf(listing.within(() => true)));
+    }
+});
+
+test("all-time clicks of all links include imported totals by default, and only the caller's", async () => {
+  const { clicks } = await imported();
+  expect(await clicks.stats({ ...day, includeImported: false }, options)).toMatchObject({
+    allTime: { clicks: 178 },
+    imported: 59_000,
+  });
+  const query = { interval: 'day' } as const;
+  expect((await clicks.stats(query, options)).allTime.clicks).toBe(59_178);
+  expect((await clicks.stats(query, { ...options, ifCreator: 'bob' })).allTime.clicks).toBe(20_022);
+});
+
+test('a large shared report reveals nothing of blocked links, other owners or other campaigns', async () => {
+  const { reports } = await imported();
+  const report = { hash: '', issuerId: '', createdBy: '', createdAtMs: 0, creatorId: 'bob' };
+  expect(await reports.stats({ ...report, tag: 'even' }, day, options)).toMatchObject({
+    allTime: { clicks: 9007 },
+    topLinks: [{ link: { code: 'a6' } }],
+  });
+  expect(await reports.stats({ ...report, utmCampaign: 'summer' }, day, options)).toMatchObject({
+    allTime: { clicks: 21 },
+    imported: 0,
+    hidesTotals: true,
+  });
+});
+
+test('beyond its limit, a query prefers recently visited and often clicked links, and says how much is missing', async () => {
+  const { clicks } = await imported({ visitedLinks: 4 });
+  expect(await clicks.stats({ ...day, tag: 'all' }, options)).toMatchObject({
+    period: { clicks: 33 },
+    allTime: { clicks: 4133 },
+    coverage: { links: 4, complete: false, overLimit: { links: 55, total: 55_043, complete: true } },
+    caveats: ['linksOmitted', 'topLinksIncomplete'],
+  });
+});
+
+test('later single visits to many links do not displace the most clicked link', async () => {
+  const { clicks, visit } = await imported({ visitedLinks: 4 });
+  for (let i = 31; i < 50; i += 2) await visit(`z${i}`, 1);
+  expect((await clicks.stats({ ...day, top: 1 }, options)).topLinks).toMatchObject([{ link: { code: 'z11' } }]);
+});
+
+test('reports the top links as incomplete only if a link that was not read could rank among them', async () => {
+  const { clicks, visit } = await imported({ visitedLinks: 4 });
+  await visit('z11', 500);
+  expect((await clicks.stats({ ...day, top: 1 }, options)).caveats).toEqual([]);
+  expect((await clicks.stats({ ...day, top: 1, creatorId: 'ann' }, options)).caveats).toEqual(['topLinksIncomplete']);
+  expect((await clicks.stats({ ...day, top: 2 }, options)).caveats).toEqual(['topLinksIncomplete']);
+});
+
+test('a query that runs out of time returns the links that it has summed, but other failures are errors', async () => {
+  const { clicks, reader, shards } = await imported();
+  const sum = reader.sum.bind(reader);
+  const failAfter = async (ms: number) => {
+    vi.spyOn(reader, 'sum')
+      .mockImplementationOnce(sum)
+      .mockImplementationOnce(async () => {
+        shards.nowMs += ms;
+        throw new ServiceError('unavailable', 'no response');
+      });
+    return clicks.stats({ ...day, tag: 'all' }, callWithin(fakeDependencies(shards).clock, 5000));
+  };
+  await expect(failAfter(0)).rejects.toThrow('no response');
+  expect(await failAfter(3500)).toMatchObject({ period: { clicks: 33 }, coverage: { overLimit: { links: 55 } } });
+});
+
+test('links beyond the rows of one read are summed by the next, and the top referrers stay exact', async () => {
+  const { clicks, reader, add, visit } = setUp();
+  await add([
+    { code: 'a', tags: ['t'] },
+    { code: 'b', tags: ['t'] },
+  ]);
+  for (let i = 0; i < 100; i++) await visit('a', 2, 0, `h${i}.example`);
+  await visit('a', 1);
+  await visit('b', 2);
+  const whole = await clicks.stats({ ...day, tag: 't' }, options);
+  const sum = reader.sum.bind(reader);
+  vi.spyOn(reader, 'sum').mockImplementation(async (query) =>
+    sum({ ...query, series: query.series.slice(0, 1) }, options),
+  );
+  expect(await clicks.stats({ ...day, tag: 't' }, options)).toEqual(whole);
+  expect(whole.period.referrers).toHaveLength(101);
+  expect(whole.period.referrers[0]).toEqual({ name: 'a.example', clicks: 3 });
+});
+
+test('beyond search.maxLinks, the figures and exports of a tag, campaign or owner stay complete', async () => {
+  const { clicks, add, visit } = setUp({ maxLinks: 10 });
+  await add([
+    { code: 'tagged', tags: ['t'] },
+    { code: 'campaign', url: `${url}?utm_campaign=c` },
+    { code: 'owned', creatorId: 'bob' },
+  ]);
+  for (const code of ['tagged', 'campaign', 'owned']) await visit(code, 5);
+  await add(times(20, (i) => ({ code: `new${i}` })));
+  for (const selector of [{ tag: 't' }, { utmCampaign: 'c' }, { creatorId: 'bob', currentLinks: true }]) {
+    const query = { ...day, ...selector };
+    expect(await clicks.stats(query, options)).toMatchObject({ period: { clicks: 5 }, caveats: [] });
+    expect(await clicks.exportLinks(query, undefined, options)).toMatchObject({ rows: [{ clicks: 5 }], caveats: [] });
+  }
+  expect(await clicks.stats(day, options)).toMatchObject({ topLinks: { length: 3 }, caveats: ['importsOmitted'] });
+  expect(await clicks.exportLinks(day, undefined, options)).toMatchObject({ truncated: true });
+});
+
+test('adds a caveat if the current period exceeds the retention, and omits a previous period that exceeds it', async () => {
+  const stats = async (days: number) => {
+    const from = { ms: nowMs - (days - 1) * dayMs, isDate: true };
+    return setUp({ keepDays: 9 }).clicks.stats({ from, interval: 'day', includePrevious: true }, options);
+  };
+  expect(await stats(5)).toMatchObject({ previous: { clicks: 0 }, caveats: [] });
+  expect(await stats(10)).toMatchObject({ previous: undefined, caveats: [] });
+  expect((await stats(11)).caveats).toEqual(['retention']);
+});
+
+test("a caller that is confined to one owner cannot select another owner's clicks", async () => {
+  const stats = setUp().clicks.stats({ creatorId: 'ann', interval: 'day' }, { ...options, ifCreator: 'bob' });
+  await expect(stats).rejects.toMatchObject({ kind: 'forbidden' });
+});

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Groups the clicks of links by their tags, UTM values and destinations, without keeping the links.
+import { importedClicks } from '@shortlink/common/links/link-origin.ts';
+import { byUtmField, utmFields } from '../../../../ports/utm-values.ts';
+import type { UtmField } from '../../../../ports/utm-values.ts';
+import { currentIdOf, idOfTarget } from '../read/attribution.ts';
+import type { TargetSelector } from '../read/attribution.ts';
+import { addClicks, rankedSums, sumOf } from '../read/shares.ts';
+import type { Share } from '../read/shares.ts';
+import { assumedTargets, hasOtherTargets, selectsAssumed, utmShares } from './target-shares.ts';
+import type { LinkTargets } from './target-shares.ts';
+
+export interface TalliedLinks {
+  readonly linkCount: number;
+  readonly imported: number;
+  readonly tags: readonly Share[];
+  readonly utm: Readonly<Record<UtmField, readonly Share[]>>;
+  readonly assumedClicks: number;
+  readonly selectsAssumed: boolean;
+  readonly hasOtherTargets: boolean;
+}
+
+export class LinkTally {
+  /** The clicks by `idOfTarget`. */
+  readonly destinations: Map<string, number> = new Map();
+  readonly #selector: TargetSelector;
+  readonly #tags = new Map<string, number>();
+  readonly #utm = byUtmField(() => new Map<string, number>());
+  readonly #figures = { linkCount: 0, imported: 0, assumedClicks: 0, selectsAssumed: false, hasOtherTargets: false };
+
+  constructor(selector: TargetSelector) {
+    this.#selector = selector;
+  }
+
+  add(links: readonly LinkTargets[]): void {
+    const figures = this.#figures;
+    for (const { link, targets } of links) {
+      figures.imported += importedClicks(link);
+      for (const { name, clicks } of targets) {
+        for (const tag of link.tags ?? []) addClicks(this.#tags, tag, clicks);
+        addClicks(this.destinations, idOfTarget(name, '') || currentIdOf(link), clicks);
+      }
+    }
+    const visited = links.filter(({ targets }) => targets.length > 0);
+    const utm = utmShares(visited);
+    for (const field of utmFields) for (const { name, clicks } of utm[field]) addClicks(this.#utm[field], name, clicks);
+    figures.linkCount += links.length;
+    figures.assumedClicks += sumOf(assumedTargets(visited));
+    figures.selectsAssumed ||= selectsAssumed(this.#selector, visited);
+    figures.hasOtherTargets ||= hasOtherTargets(this.#selector, links);
+  }
+
+  totals(): TalliedLinks {
+    return { ...this.#figures, tags: rankedSums(this.#tags), utm: byUtmField((field) => rankedSums(this.#utm[field])) };
+  }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores shared reports. The IDs of one link's reports start with the same digits, so one range read lists them.
+import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { CallOptions } from '../../../../ports/shards.ts';
+import { jsonRecords } from '../../../records/json-records.ts';
+import { newRecordStore } from '../../../records/records.ts';
+import type { RecordStore, RecordType, StoredRecord } from '../../../records/records.ts';
+import { linearizable } from '../../../shared/dependencies.ts';
+import type { ServiceDependencies } from '../../../shared/dependencies.ts';
+import { idRangeOf, newChildId } from '../../../shared/secrets.ts';
+
+/** Names a link, or else a tag, a campaign or both. A report that names none covers all links of its owner or domain. */
+export interface Subject {
+  readonly code?: string | undefined;
+  readonly tag?: string | undefined;
+  readonly utmCampaign?: string | undefined;
+}
+
+export interface Report extends Subject {
+  /** The name of the only domain whose links are covered. A rename of the domain does not change it. */
+  readonly domain?: string | undefined;
+  readonly title?: string | undefined;
+  readonly brandDomain?: string | undefined;
+  /** The parameters of the page's URL. */
+  readonly view?: string | undefined;
+  /** Distinguishes the link from a later one with the same code. */
+  readonly createRevision?: number | undefined;
+  /** The owner of the links. Undefined for a tag, campaign or domain of all owners. */
+  readonly creatorId?: string | undefined;
+  /** SHA-256 of the token. */
+  readonly hash: string;
+  /** The ID of the principal that created the report, or last took it over. */
+  readonly issuerId: string;
+  /** The `user:ID` of the person whose address key is the issuer. Their access also keeps the report working. */
+  readonly heirId?: string | undefined;
+  readonly createdBy: string;
+  readonly createdAtMs: number;
+}
+
+export type StoredReport = StoredRecord<Report>;
+
+interface ReportQuery extends Subject {
+  readonly after?: string | undefined;
+  readonly includesExpired?: boolean;
+}
+
+const isReport = hasFields<Report>({
+  code: isOptional(isText),
+  tag: isOptional(isText),
+  utmCampaign: isOptional(isText),
+  domain: isOptional(isText),
+  title: isOptional(isText),
+  brandDomain: isOptional(isText),
+  view: isOptional(isText),
+  createRevision: isOptional(isCount),
+  creatorId: isOptional(isText),
+  hash: isText,
+  issuerId: isText,
+  heirId: isOptional(isText),
+  createdBy: isText,
+  createdAtMs: isCount,
+});
+const pageSize = 1000;
+const limitedPrefix = 'limited:';
+const plainRecords = jsonRecords('sharedReport', isReport);
+
+/** The stored hash of a limited report has a prefix, so that no token matches it in a reader that ignores `domain`. */
+const reportRecords: RecordType<Report> = {
+  ...plainRecords,
+  encode: (report) =>
+    plainRecords.encode(report.domain === undefined ? report : { ...report, hash: limitedPrefix + report.hash }),
+  decode: (bytes) => {
+    const report = plainRecords.decode(bytes);
+    return { ...report, hash: report.hash.replace(limitedPrefix, '') };
+  },
+};
+
+export function reportStore(dependencies: ServiceDependencies): RecordStore<Report> {
+  return newRecordStore(dependencies, reportRecords);
+}
+
+export function newReportId(dependencies: ServiceDependencies, { code, tag, utmCampaign }: Subject): string {
+  return newChildId(dependencies, code ?? tag ?? utmCampaign ?? '');
+}
+
+/** Yields the reports of a subject, or all reports, in ID order. @throws ServiceError */
+export async function* findReports(
+  dependencies: ServiceDependencies,
+  { code, tag, utmCampaign, after: start = '', includesExpired }: ReportQuery,
+  options: CallOptions,
+): AsyncGenerator<StoredReport> {
+  const isWanted = ({ value }: StoredReport): boolean =>
+    ((code ?? tag) === undefined || (value.code === code && value.tag === tag)) &&
+    (utmCampaign === undefined || value.utmCampaign === utmCampaign);
+  // A tag selects no range, because a report keeps its ID when its tag changes.
+  const range = code === undefined ? { after: '' } : idRangeOf(dependencies, code);
+  let after: string | undefined = start > range.after ? start : range.after;
+  while (after !== undefined) {
+    const page = await reportStore(dependencies).list(
+      { ...range, after, limit: pageSize, includesExpired },
+      linearizable(options),
+    );
+    yield* page.records.filter(isWanted);
+    after = page.next;
+  }
+}
+
+/** Deletes the reports of every link that has used the code. @throws ServiceError */
+export async function eraseReports(
+  dependencies: ServiceDependencies,
+  code: string,
+  options: CallOptions,
+): Promise<void> {
+  for await (const { id } of findReports(dependencies, { code, includesExpired: true }, options))
+    await reportStore(dependencies).delete(id, { deadlineMs: options.deadlineMs });
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Bans destination hosts and owners. A ban only rejects writes (`write-rules.ts`). Existing links are blocked one by
+// one in a scan of all links, so redirects never consult the bans.
+import { ServiceError } from '@shortlink/common/errors.ts';
+import type { Ban } from '../../../core/cluster/cluster-map.ts';
+import type { CallOptions } from '../../../ports/shards.ts';
+import { changeMap, readMap } from '../../shared/call-admin.ts';
+import type { WriteOptions } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
+import { canonicalPattern } from '../fields/host-lists.ts';
+import { normalizeHost } from '../fields/link-codes.ts';
+import { checkCreatorId } from '../fields/link-fields.ts';
+import type { CreateContext } from '../write/new-links.ts';
+import { blockMatching } from './block-matching.ts';
+import type { Scan, ScanPage } from './block-matching.ts';
+import { hostMatcher } from './domain-destinations.ts';
+
+/** Failures are ServiceErrors. */
+export interface BanService {
+  list(options: CallOptions): Promise<readonly Ban[]>;
+  /** Returns the ban in its stored form. */
+  add(ban: Ban, options: WriteOptions): Promise<Ban>;
+  remove(ban: Ban, options: WriteOptions): Promise<void>;
+  /** Blocks or unblocks the next links that have this owner, or a destination on this host. */
+  blockMatching(scan: Scan, options: WriteOptions): Promise<ScanPage>;
+  /** Returns the names of the domains whose `rootUrl` or `notFoundUrl` is on this host. */
+  matchingDomains(ban: Ban): readonly string[];
+}
+
+export function newBanService(context: CreateContext): BanService {
+  const { shards } = context;
+  const list = async (options: CallOptions): Promise<readonly Ban[]> => {
+    const map = await readMap(shards, options);
+    return map.bans ?? [];
+  };
+  const set = async (ban: Ban, isBanned: boolean, options: WriteOptions): Promise<Ban> => {
+    const command = { type: 'setBan', ban, isBanned } as const;
+    await changeMap(shards, { type: 'changeBans', command }, options);
+    return ban;
+  };
+  return {
+    list,
+    add: async (ban, options) => set(checkBan(ban), true, options),
+    remove: async (given, options) => {
+      const ban = checkBan(given);
+      if (!(await list(options)).some(({ kind, value }) => kind === ban.kind && value === ban.value))
+        throw new ServiceError('notFound', `the ${ban.kind} ${ban.value} is not banned`);
+      await set(ban, false, options);
+    },
+    blockMatching: async (scan, options) => blockMatching(context, { ...scan, ...checkBan(scan) }, options),
+    matchingDomains: (ban) => {
+      if (ban.kind !== 'host') return [];
+      const isOnHost = hostMatcher([checkBan(ban).value]);
+      const { domains = [] } = currentMap(shards);
+      return domains
+        .filter(({ rootUrl, notFoundUrl }) => [rootUrl, notFoundUrl].some(isOnHost))
+        .map(({ name }) => name);
+    },
+  };
+}
+
+/** Accepts a whole URL for a host, because that is what an abuse report contains. @throws ServiceError invalid */
+export function checkBan({ kind, value: given }: Ban): Ban {
+  const text = given.trim();
+  if (kind === 'owner') {
+    checkCreatorId(text);
+    return { kind, value: text };
+  }
+  const [, wildcard = '', rest = ''] = /^(?:[a-z][\w+.-]*:\/\/)?(\*\.)?(.*)$/is.exec(text) ?? [];
+  const hostname = /\s/.test(rest) ? '' : (URL.parse(`http://${rest}`)?.hostname ?? '');
+  const host = wildcard === '' && hostname.startsWith('[') ? hostname : normalizeHost(hostname);
+  if (host !== undefined) return { kind, value: canonicalPattern(`${wildcard}${host}`) };
+  const message = `${JSON.stringify(text.slice(0, 60))} is not a host, such as example.com, or a pattern such as *.example.com`;
+  throw new ServiceError('invalid', message, { field: 'value' });
+}

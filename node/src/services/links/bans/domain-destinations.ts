@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Applies host bans to the destinations and contacts of domains. These cannot be blocked like a link, so they are
+// ignored for as long as the ban exists. The settings are kept, and apply again when the ban is lifted.
+import type { ClusterMap, Domain } from '../../../core/cluster/cluster-map.ts';
+import { HostLists } from '../fields/host-lists.ts';
+import { bannedValues } from '../write/restrictions.ts';
+
+type Destinations = Pick<Domain, 'rootUrl' | 'notFoundUrl'>;
+
+/** Returns a function that tests whether a URL is on one of these hosts or patterns. */
+export function hostMatcher(patterns: readonly string[]): (url: string | undefined) => boolean {
+  const hosts = new HostLists({ allowed: [], blocked: patterns });
+  return (url) => url !== undefined && hosts.rejection(URL.parse(url)?.hostname ?? '') !== undefined;
+}
+
+export function withoutDestinations<T extends Destinations>(domain: T, isBanned: ReturnType<typeof hostMatcher>): T {
+  const allowed = (url: string | undefined): string | undefined => (isBanned(url) ? undefined : url);
+  return { ...domain, rootUrl: allowed(domain.rootUrl), notFoundUrl: allowed(domain.notFoundUrl) };
+}
+
+/** Returns the domains as they are served to visitors. */
+export function servedDomains({ domains = [], bans }: Pick<ClusterMap, 'domains' | 'bans'>): readonly Domain[] {
+  if (bans === undefined || domains.length === 0) return domains;
+  const isBanned = hostMatcher(bannedValues(bans, 'host'));
+  return domains.map(({ site, ...domain }) => ({
+    ...withoutDestinations(domain, isBanned),
+    site: isBanned(site?.contactUrl) ? { ...site, contactUrl: undefined } : site,
+  }));
+}

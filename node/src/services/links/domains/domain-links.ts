@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds out which links a change of a domain affects. A domain's links are spread over all shards, so a small
+// cluster is scanned, which also finds the tombstones that the search index has dropped. A large one is searched.
+import { assert } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { limits } from '@shortlink/common/limits.ts';
+import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
+import { linkStatuses, liveStatuses } from '@shortlink/common/links/link-status.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
+import type { ReadResultOf, RemovedCode } from '../../../core/statemachine/reads/base/reads.ts';
+import { shortened } from '../../../ports/deadline.ts';
+import type { CallOptions, Shards } from '../../../ports/shards.ts';
+import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { currentMap, retryMoved } from '../../shared/find-shard.ts';
+import { hostMatcher } from '../bans/domain-destinations.ts';
+import type { SearchService } from '../search/search.ts';
+
+export interface DomainDependencies extends ServiceDependencies {
+  readonly search?: Pick<SearchService, 'links'> | undefined;
+}
+
+export interface DomainUsage {
+  /** The number of links that are neither deleted nor expired. Undefined if they could not be counted. */
+  readonly links: number | undefined;
+  /** True only if the domain is known to have no links, not even deleted or expired ones. */
+  readonly isUnused: boolean;
+}
+
+type LinkRange = ReadResultOf<'linkRange'>;
+
+const scanMaxCodes = 25_000;
+const unknown: DomainUsage = { links: undefined, isUnused: false };
+
+/** Uses at most half of the remaining time, and reports a failure as unknown usage, so that it cannot fail a change. */
+export async function usageOf(
+  { shards, search, clock }: DomainDependencies,
+  domain: string,
+  given: CallOptions,
+): Promise<DomainUsage> {
+  const options = shortened(clock, { deadlineMs: given.deadlineMs }, { share: 0.5 });
+  try {
+    const scanned = await retryMoved(async () => count(shards, domain, options));
+    return scanned ?? (search ? await query(search, domain, options) : unknown);
+  } catch (error) {
+    if (error instanceof ServiceError) return unknown;
+    throw error;
+  }
+}
+
+/** Finds the links that redirect to one of these hosts. Like `usageOf`, it cannot fail a change. */
+export async function linksPointingTo(
+  { shards, search, clock }: DomainDependencies,
+  hosts: readonly string[],
+  given: CallOptions,
+): Promise<{ readonly codes: readonly string[]; readonly complete: boolean }> {
+  const options = shortened(clock, { deadlineMs: given.deadlineMs }, { share: 0.5 });
+  const isOnHost = hostMatcher(hosts);
+  const codes = new Set<string>();
+  const add = (links: readonly (Link | RemovedCode)[]): void => {
+    for (const link of links) if (destinationsOf(link).some(({ url }) => isOnHost(url))) codes.add(link.code);
+  };
+  let complete = false;
+  try {
+    complete = await retryMoved(async () => scan(shards, ({ links, removed }) => add([...links, ...removed]), options));
+    if (!complete && search !== undefined) {
+      const filter = { statuses: [...liveStatuses, 'expired'], limit: limits.listMaxLinks } as const;
+      const pages = await Promise.all(hosts.map(async (text) => search.links({ ...filter, text }, options)));
+      for (const { links } of pages) add(links);
+      complete = pages.every((page) => page.complete && page.nextCursor === undefined);
+    }
+  } catch (error) {
+    if (!(error instanceof ServiceError)) throw error;
+  }
+  return { codes: [...codes], complete };
+}
+
+/** Returns undefined if the cluster has too many codes. */
+async function count(shards: Shards, domain: string, options: CallOptions): Promise<DomainUsage | undefined> {
+  const isInDomain = ({ code }: { readonly code: string }): boolean =>
+    (splitCode(code).domain ?? defaultDomain) === domain;
+  let links = 0;
+  let hasRemoved = false;
+  const add = (range: LinkRange): void => {
+    links += range.links.filter(isInDomain).length;
+    hasRemoved ||= range.removed.some(isInDomain);
+  };
+  return (await scan(shards, add, options)) ? { links, isUnused: links === 0 && !hasRemoved } : undefined;
+}
+
+/** Returns false if it stopped early, because the cluster has too many codes. */
+async function scan(shards: Shards, onRange: (range: LinkRange) => void, options: CallOptions): Promise<boolean> {
+  const reading = { ...options, consistency: 'linearizable' } as const;
+  let scanned = 0;
+  for (const { id } of currentMap(shards).shards) {
+    let after: string | undefined = '';
+    while (after !== undefined) {
+      if (scanned > scanMaxCodes) return false;
+      const [range] = await shards.read(id, [{ type: 'linkRange', after, limit: limits.batchMaxLinks }], reading);
+      assert(range?.kind === 'linkRange', 'a range read returns a range');
+      onRange(range);
+      scanned += range.links.length + range.removed.length;
+      after = range.next;
+    }
+  }
+  return true;
+}
+
+async function query(search: Pick<SearchService, 'links'>, domain: string, options: CallOptions): Promise<DomainUsage> {
+  const counting = { domain, isDomainName: true, includeTotal: true, limit: 1 };
+  const { total = Infinity, complete } = await search.links(counting, options);
+  if (!complete || total >= limits.searchMaxTotal) return unknown;
+  const all = await search.links({ ...counting, statuses: linkStatuses }, options);
+  return { links: total, isUnused: all.complete && all.total === 0 };
+}

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+// Compares a row with the link that has its code, and plans the update if the import may change that link.
+import {
+  apiNameOf,
+  booleanOptionNames,
+  booleanOptions,
+  optionNames,
+  publicAttributeNames,
+  statusConflictOf,
+} from '@shortlink/common/links/link-attributes.ts';
+import { encodeOrigin, importedClicks, originalCreationMs } from '@shortlink/common/links/link-origin.ts';
+import { expiredUrlOf } from '../../../core/links/rows/link-row.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
+import type { Holder } from '../../shared/code-holders.ts';
+import { statusConflict } from '../../shared/result-errors.ts';
+import { unknownPasswordHash } from '../fields/passwords.ts';
+import { visibleDifferences } from '../reuse/link-identity.ts';
+import { isLive, keepsEdits, withNotes } from './import-plan.ts';
+import type { ImportOptions, LiveRow, Plan } from './import-plan.ts';
+import { lacksHash } from './imported-link.ts';
+import type { Candidate, ImportedLink } from './imported-link.ts';
+import { isEditedExport, localEditOf, otherLinkReason } from './local-edits.ts';
+import type { LocalEdit } from './local-edits.ts';
+
+export interface UsedCode extends Holder {
+  readonly code: string;
+}
+
+type KnownLink = UsedCode & { readonly link: Link };
+
+const updatedAttributes = [...publicAttributeNames, ...optionNames];
+
+/** The fields that keep visitors from the destination, by their API names. */
+export const restrictions = new Set([
+  'disabled',
+  'blocked',
+  'password',
+  'maxVisits',
+  'expiresAt',
+  'validFrom',
+  ...booleanOptionNames.filter((name) => booleanOptions[name].isRestriction),
+]);
+
+export function isForeign({ link }: Holder, { ifCreator }: ImportOptions): boolean {
+  return ifCreator !== undefined && link !== undefined && link.creatorId !== ifCreator;
+}
+
+/** @param obstacle why this row must not change the link, even in an import that updates links */
+export function planExisting(row: Candidate, used: UsedCode, options: ImportOptions, obstacle?: string): Plan {
+  const { code, link, removal, isBlocked } = used;
+  const conflict = (message: string): Plan => ({ status: 'conflict', code, message });
+  if (isForeign(used, options)) return { status: 'conflict', message: 'the code belongs to a link of another owner' };
+  if (!isLive(row)) return planRemoved(row, used, options, obstacle);
+  if (isBlocked && row.link.block === undefined) return conflict('the existing link is blocked, and was not changed');
+  if (link === undefined) return conflict('the link was purged or has left the trash, so its code stays reserved');
+  const known = { ...used, link };
+  const plan = compared(row, known, options);
+  if (options.onConflict !== 'update' || isBlocked || row.link.block !== undefined) return plan;
+  const update = planUpdate(row, known, options);
+  if (update === undefined) return plan.differences === undefined ? plan : withNotes(plan, kept(plan.differences));
+  const objection = otherLinkReason(row, link, keepsEdits(options)) ?? obstacle;
+  if (objection !== undefined) return withNotes(plan, plan.message, objection);
+  const edit = localEditOf(row, link, removal);
+  return edit === undefined ? update : overEdit(update, edit, options);
+}
+
+/** Plans a row that is deleted or expired. */
+function planRemoved(row: Candidate, used: UsedCode, options: ImportOptions, obstacle: string | undefined): Plan {
+  const { code, link, removal } = used;
+  if (removal === undefined)
+    return { status: 'conflict', code, message: 'the row is deleted or expired, but an import never removes a link' };
+  if (options.onConflict === 'update' && removal === 'expired' && row.link !== undefined) {
+    // The row's expiry is in the past, so the link stays expired.
+    const plan = planExisting({ ...row, removal: undefined }, used, options, obstacle);
+    if (plan.status !== 'conflict' || plan.differences !== undefined) return plan;
+  }
+  const fallback = link && removal === 'expired' ? expiredUrlOf(link) : undefined;
+  const isSame = link === undefined || fallback === (row.link ? expiredUrlOf(row.link) : row.removal?.expiredUrl);
+  return isSame ? { status: 'exists', code } : { status: 'conflict', code, message: unchanged(['expiredUrl']) };
+}
+
+/** Plans an update of a link that was created, changed or deleted here. */
+function overEdit(update: Plan, { message, takesTotal }: LocalEdit, options: ImportOptions): Plan {
+  const { code, replace, differences = [] } = update;
+  if (replace === undefined) return update;
+  const fields = differences.filter((name) => !takesTotal || name !== 'clicks');
+  if (takesTotal && fields.length === 0) return { ...update, replace: { ...replace, isEdit: true } };
+  const reason = 'editedHere';
+  if (!keepsEdits(options)) return withNotes({ ...update, reason }, message, update.message);
+  const note = `${message}, so it ${update.status === 'restored' ? 'stays in the trash' : `keeps its ${fields.join(', ')}`}`;
+  if (fields.length === differences.length) return { status: 'conflict', code, reason, differences, message: note };
+  const { before } = replace;
+  const clicks = importedClicks(replace.after);
+  const after = { ...before.link, origin: originOf(before.link, originalCreationMs(before.link), clicks) };
+  return withNotes(
+    { status: 'updated', code, reason, differences: ['clicks'], replace: { before, after, isEdit: true } },
+    note,
+    'the row changes clicks',
+  );
+}
+
+function compared(row: LiveRow, { code, link, removal }: KnownLink, options: ImportOptions): Plan {
+  if (removal === 'deleted')
+    return { status: 'conflict', code, message: 'the link is in the trash; an import that updates links restores it' };
+  const visible = differencesOf(row, link);
+  // Even a row without an owner expects one, which is the caller.
+  const expected = { ...updatedLink(row, link, options), creatorId: row.link.creatorId };
+  const all = [...visible, ...otherDifferences(expected, link)];
+  const isStrict = options.strict === true || options.onConflict === 'update' || removal === 'expired';
+  // A restriction that was added here needs no attention.
+  const isEdited = !isStrict && localEditOf(row, link, removal) !== undefined;
+  const matters = (name: string): boolean => !isEdited || !lacksRestriction(row.link, name);
+  if (visible.some(matters)) return { status: 'conflict', code, message: unchanged(all), differences: visible };
+  const noted = all.filter(matters);
+  return withNotes(
+    { status: 'exists', code },
+    noted.length > 0 ? unchanged(noted) : undefined,
+    ignoredTotal(row, link),
+  );
+}
+
+function lacksRestriction(link: Link, name: string): boolean {
+  return restrictions.has(name) && !visibleDifferences(link, { url: link.url, expiresAtMs: undefined }).includes(name);
+}
+
+/** Returns undefined if the row changes nothing. */
+function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Plan | undefined {
+  const { code, link, removal } = before;
+  const after = updatedLink(row, link, options);
+  const changed = [...visibleDifferences(after, link), ...otherDifferences(after, link)];
+  if (changed.length === 0 && removal !== 'deleted') return undefined;
+  const option = statusConflictOf(after);
+  if (option !== undefined) return { status: 'invalid', code, message: statusConflict(option).message };
+  if ((after.validFromMs ?? 0) >= (after.expiresAtMs ?? Infinity))
+    return { status: 'invalid', code, message: 'validFrom must be before expiresAt' };
+  const remaining = differencesOf(row, after);
+  const replace = { before, after, isEdit: isEditedExport(row, link) };
+  return withNotes(
+    { status: removal === 'deleted' ? 'restored' : 'updated', code, differences: changed, replace },
+    changed.length === 0 ? 'the link leaves the trash unchanged' : `the row changes ${changed.join(', ')}`,
+    after.url === link.url ? undefined : `${after.url} replaces ${link.url}`,
+    after.creatorId === link.creatorId ? undefined : `the owner ${after.creatorId} replaces ${link.creatorId}`,
+    ignoredTotal(row, link),
+    remaining.length === 0 ? undefined : kept(remaining),
+    after.creatorId === row.link.creatorId ? undefined : `the owner remains ${after.creatorId}`,
+    ...(after.disabled === row.link.disabled ? row.warnings : []),
+  );
+}
+
+function ignoredTotal({ given }: LiveRow, { resetRevision }: Link): string | undefined {
+  if (resetRevision === undefined || (given.clicks ?? 0) === 0 || given.source?.isExport === true) return undefined;
+  return 'the click total of the row is ignored, because the clicks of the link were reset';
+}
+
+function unchanged(fields: readonly string[]): string {
+  return `the existing link differs in ${fields.join(', ')}, and was not changed`;
+}
+
+function kept(fields: readonly string[]): string {
+  return `the link keeps fields that the row lacks: ${fields.join(', ')}`;
+}
+
+/** Returns the fields in which visitors of the link do not get what the row describes. */
+export function differencesOf(row: LiveRow, link: Link): readonly string[] {
+  return visibleDifferences(describedLink(row, link), link);
+}
+
+/** Completes the row with what only the existing link can show. */
+function describedLink({ link, given }: LiveRow, existing: Link): Link {
+  if (!lacksHash(given)) return link;
+  const { passwordHash } = existing;
+  // A stored link of such a row may be only disabled.
+  if (passwordHash === undefined) return { ...link, passwordHash };
+  // A row whose password is unknown is imported as disabled, but also describes a link that has since got a password.
+  if (passwordHash === unknownPasswordHash && existing.disabled) return link;
+  return { ...link, passwordHash, disabled: given.disabled === true || given.blocked === true };
+}
+
+function otherDifferences(a: Link, b: Link): readonly string[] {
+  return [
+    ...(a.creatorId === b.creatorId ? [] : ['owner']),
+    ...publicAttributeNames.filter((name) => a[name]?.toString() !== b[name]?.toString()),
+    ...(originalCreationMs(a) === originalCreationMs(b) ? [] : ['createdAt']),
+    ...(importedClicks(a) === importedClicks(b) ? [] : ['clicks']),
+    ...(a.importedVisits === b.importedVisits ? [] : ['usedVisits']),
+  ];
+}
+
+/** Returns the link with the fields that the row sets or declares as empty. A password is never removed. */
+function updatedLink(row: LiveRow, link: Link, { defaultCreatorId }: ImportOptions): Link {
+  const { given } = row;
+  const described = describedLink(row, link);
+  const states = (name: keyof ImportedLink, apiName: string = name): boolean =>
+    given[name] !== undefined || given.source?.emptyFields?.includes(apiName) === true;
+  // An export of this very link includes the visits that this cluster has counted.
+  const keepsCounts = given.source?.keepsCounts === true || given.createdAtMs === link.createdAtMs;
+  const createdAtMs = given.createdAtMs ?? originalCreationMs(link);
+  const stated = updatedAttributes.filter((name) => states(name, apiNameOf(name)));
+  return {
+    ...link,
+    ...Object.fromEntries(stated.map((name) => [name, described[name]])),
+    ...(keepsCounts && { importedVisits: link.importedVisits }),
+    url: described.url,
+    creatorId: given.creatorId ?? defaultCreatorId ?? link.creatorId,
+    expiresAtMs: states('expiresAtMs', 'expiresAt') ? described.expiresAtMs : link.expiresAtMs,
+    disabled: described.disabled || (link.disabled && !states('disabled')),
+    passwordHash: described.passwordHash ?? link.passwordHash ?? row.link.passwordHash,
+    origin: originOf(link, createdAtMs, states('clicks') && !keepsCounts ? given.clicks : importedClicks(link)),
+  };
+}
+
+function originOf(link: Link, createdAtMs: number, clicks: number | undefined): string | undefined {
+  return encodeOrigin({ createdAtMs: createdAtMs === link.createdAtMs ? undefined : createdAtMs, clicks });
+}

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+// Imports links idempotently, so that a repeated or resumed import creates no duplicates. The rows are validated, planned
+// against the links that exist, checked against the write rules, and written. Every write is conditional on the state
+// that its plan saw, and a row that loses a race is planned again.
+import { defined } from '@shortlink/common/assert.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { asServiceError } from '../../shared/result-errors.ts';
+import { aliasNames, aliasWarning, stopsAliases } from '../aliases/affected-aliases.ts';
+import { claimErrors, recordExternalIds } from '../external-ids/id-claims.ts';
+import type { Claimant } from '../external-ids/id-claims.ts';
+import { requireDomain } from '../fields/link-domains.ts';
+import { LinkFinder } from '../reuse/link-finder.ts';
+import type { FinderDependencies } from '../reuse/link-finder.ts';
+import { withWarnings } from '../write/link-warnings.ts';
+import type { CreateContext } from '../write/new-links.ts';
+import { spellingWarnings, withSpellingWarning } from '../write/other-spellings.ts';
+import type { ReuseContext } from '../write/reuse-links.ts';
+import { checkReplacement, creationErrors } from '../write/write-rules.ts';
+import { withNotes } from './import-plan.ts';
+import type { ImportOptions, ImportResult, Plan } from './import-plan.ts';
+import { candidateOf } from './imported-link.ts';
+import type { ImportedLink } from './imported-link.ts';
+import { planImport } from './plan-import.ts';
+import type { Row } from './plan-import.ts';
+import { withTrialLinks } from './trial-links.ts';
+import { writeImports } from './write-imports.ts';
+
+export type ImportLinks = (links: readonly ImportedLink[], options: ImportOptions) => Promise<readonly ImportResult[]>;
+
+/** The maximum number of planning rounds. */
+const roundsMax = 3;
+/** The kinds of error that reject one row, and not the request. */
+const rowErrors = new Set(['conflict', 'forbidden', 'invalid', 'linkBlocked', 'preconditionFailed']);
+
+export function newImportLinks(dependencies: CreateContext & FinderDependencies): ImportLinks {
+  const context = { ...dependencies, finder: new LinkFinder(dependencies, dependencies.policy) };
+  return async (links, options) => {
+    if (options.keepEdits === true && options.onConflict !== 'update')
+      throw new ServiceError('invalid', 'keepEdits requires onConflict update', { field: 'keepEdits' });
+    const checked = links.map((link): Row => {
+      if (link.blocked === true && options.isAdmin !== true)
+        return { status: 'invalid', message: 'the link is blocked, so only an administrator can import it' };
+      try {
+        return (
+          candidateOf(context, link, options) ?? { status: 'skipped', message: 'the link has expired, and has no code' }
+        );
+      } catch (error) {
+        const { message, field, reason } = asServiceError(error);
+        return { status: 'invalid', message, field, reason };
+      }
+    });
+    return importRows(context, await inKnownDomains(context, checked, options), options, 1);
+  };
+}
+
+async function inKnownDomains(
+  { shards }: CreateContext,
+  rows: readonly Row[],
+  options: ImportOptions,
+): Promise<readonly Row[]> {
+  const rejected = new Map<string | undefined, ImportResult>();
+  const domains = new Set(
+    rows.map((row) => ('status' in row ? undefined : row.domain)).filter((one) => one !== undefined),
+  );
+  if (options.dryRun === true) for (const domain of options.plannedDomains ?? []) domains.delete(domain);
+  const checks = Array.from(domains, async (domain) =>
+    requireDomain(shards, domain, options).catch((thrown: unknown) => {
+      const error = asServiceError(thrown);
+      if (error.kind !== 'invalid') throw error;
+      rejected.set(domain, { status: 'invalid', message: error.message });
+    }),
+  );
+  await Promise.all(checks);
+  return rows.map((row) => ('status' in row ? row : (rejected.get(row.domain) ?? row)));
+}
+
+async function importRows(
+  context: ReuseContext,
+  rows: readonly Row[],
+  options: ImportOptions,
+  round: number,
+): Promise<readonly ImportResult[]> {
+  const planned = await planImport(context, rows, options);
+  let checked: readonly Plan[] = await permitted(context, planned, options);
+  if (options.onConflict === 'update') {
+    checked = await Promise.all(checked.map(async (plan) => permittedUpdate(context, plan, options)));
+    checked = await withTrialLinks(context, checked, options);
+    checked = await withAliasNotes(context, checked, options);
+  }
+  const plans = withRejectedRepeats(planned, await withClaimedIds(context, checked, options));
+  const results = plans.map(({ status, code, message, field, reason, differences, leftBehind }): ImportResult => ({
+    status,
+    code,
+    message,
+    field,
+    reason,
+    ...(differences && { differences }),
+    ...(leftBehind && { leftBehind }),
+  }));
+  if (options.dryRun === true) return results;
+  const taken = await writeImports(context, plans, options);
+  if (taken.size === 0) return results;
+  if (round === roundsMax)
+    throw new ServiceError('unavailable', 'other clients keep changing these links; repeat the request');
+  const retries = results.map((result, i) => (taken.has(result.code ?? '') ? defined(rows[i], 'row') : result));
+  return importRows(context, retries, options, round + 1);
+}
+
+/** Rejects the plans that would create a link that the caller may not write, and adds warnings to the others. */
+async function permitted(context: CreateContext, plans: readonly Plan[], options: ImportOptions): Promise<Plan[]> {
+  const { actor } = options;
+  const creating = plans.filter(({ create }) => create !== undefined);
+  const creations = creating.map(({ code, create }) => {
+    // A removed link can be restored, so its last state counts.
+    const state = create?.link ?? create?.versions[0]?.link;
+    return {
+      link: { code, url: state?.url, creatorId: state?.creatorId ?? actor?.creatorId, attributes: state },
+      actor,
+      isImport: true,
+      mayPrecedeTarget: options.dryRun === true || create?.removal !== undefined,
+    };
+  });
+  const errors = await creationErrors(context, creations, options);
+  const codes = creating.map(({ code }) => code);
+  const spellings = await spellingWarnings(context, codes, options);
+  let next = 0;
+  return plans.map((plan) => {
+    const { code = '', create, message } = plan;
+    const error = create && errors[next++];
+    if (error !== undefined && rowErrors.has(error.kind)) return { status: 'invalid', message: error.message };
+    if (error !== undefined) throw error;
+    if (create?.link === undefined) return plan;
+    const { warnings } = withSpellingWarning(withWarnings(context.policy, { ...create.link, code }, true), spellings);
+    return warnings === undefined ? plan : withNotes(plan, message, ...warnings);
+  });
+}
+
+/** Rejects the updates that the caller could not make with other requests. */
+async function permittedUpdate(context: CreateContext, plan: Plan, options: ImportOptions): Promise<Plan> {
+  if (plan.replace === undefined) return plan;
+  try {
+    await checkReplacement(context, plan.replace, options);
+  } catch (thrown) {
+    const error = asServiceError(thrown);
+    if (!rowErrors.has(error.kind)) throw error;
+    return { status: 'invalid', message: error.message };
+  }
+  return withNotes(plan, plan.message, ...(withWarnings(context.policy, plan.replace.after).warnings ?? []));
+}
+
+/** Rejects the plans whose external ID belongs to another link. A link in the trash may share its ID. */
+async function withClaimedIds(context: CreateContext, plans: readonly Plan[], options: ImportOptions): Promise<Plan[]> {
+  const claimants = new Map<Plan, Claimant>();
+  const trashed: Claimant[] = [];
+  for (const plan of plans) {
+    const { code = '', create, replace } = plan;
+    const link = replace?.after ?? create?.link ?? create?.versions[0]?.link;
+    if (link?.externalId === undefined) continue;
+    const claimant = { ...link, code, revision: replace?.before.link.revision ?? 0 };
+    if (create?.removal?.reason === 'deleted') trashed.push(claimant);
+    else claimants.set(plan, claimant);
+  }
+  if (options.dryRun !== true) await recordExternalIds(context, trashed, options);
+  const errors = await claimErrors(context, [...claimants.values()], options);
+  return plans.map((plan) => {
+    const claimant = claimants.get(plan);
+    const error = claimant && errors.get(claimant);
+    if (error === undefined) return plan;
+    if (!rowErrors.has(error.kind)) throw error;
+    return { status: 'invalid', message: error.message, field: error.field };
+  });
+}
+
+/** Names the aliases of the links that updates stop, or give to another owner. */
+async function withAliasNotes(context: CreateContext, plans: readonly Plan[], options: ImportOptions): Promise<Plan[]> {
+  const codes = plans
+    .flatMap(({ replace }) => replace ?? [])
+    .filter(({ before, after }) => stopsAliases(after) || after.creatorId !== before.link.creatorId)
+    .map(({ after }) => after.code);
+  const { byTarget, doubt } = await aliasNames(context, codes, options);
+  return plans.map((plan) => {
+    const code = plan.replace?.after.code;
+    if (code === undefined || !codes.includes(code)) return plan;
+    const names = byTarget.get(code);
+    return withNotes(plan, plan.message, names && aliasWarning(code, names), doubt);
+  });
+}
+
+/** A row that repeats a rejected row was compared with a link that will not be written, so it is rejected too. */
+function withRejectedRepeats(planned: readonly Plan[], checked: readonly Plan[]): readonly Plan[] {
+  const rejected = new Map<string | undefined, Plan>();
+  return checked.map((plan, i) => {
+    const { code, status } = defined(planned[i], 'plan');
+    if (plan.status !== status) rejected.set(code, plan);
+    return (status === 'exists' ? rejected.get(code) : undefined) ?? plan;
+  });
+}

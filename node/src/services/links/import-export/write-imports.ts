@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sends the commands of an import to their shards, combined into a few proposals.
+import { limits } from '@shortlink/common/limits.ts';
+import { asEdited, importMarks } from '@shortlink/common/links/import-mark.ts';
+import type { ImportLink } from '../../../core/links/commands/import-link.ts';
+import type { ReplaceLink } from '../../../core/links/commands/replace-link.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
+import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
+import type { WriteOptions } from '../../shared/dependencies.ts';
+import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
+import { ownDedup } from '../../shared/idempotency-keys.ts';
+import { trackedWrite } from '../../shared/request-writes.ts';
+import { failureOf } from '../../shared/result-errors.ts';
+import { recordAliases } from '../aliases/alias-records.ts';
+import { responseBytes } from '../response-size.ts';
+import type { CreateContext } from '../write/new-links.ts';
+import type { Plan } from './import-plan.ts';
+
+/** The maximum number of links per proposal. A larger log entry would delay all other work on the node. */
+const proposalMaxLinks = 256;
+const overheadBytes = 1024;
+const lostRaces = new Set(['taken', 'revisionMismatch', 'notFound', 'blocked']);
+
+type ImportCommand = ImportLink | ReplaceLink;
+
+/** Returns the codes that other clients took or changed concurrently. @throws ServiceError */
+export async function writeImports(
+  context: CreateContext,
+  plans: readonly Plan[],
+  { deadlineMs, actor }: WriteOptions,
+): Promise<ReadonlySet<string>> {
+  const { shards } = context;
+  const map = currentMap(shards);
+  const importMark = actor?.writeOwner === undefined ? importMarks.byEditor : importMarks.byOwner;
+  const marked = (link: Link): Link => ({ ...link, importMark });
+  const commands = plans.map((plan) => commandOf(context, plan, marked)).filter((command) => command !== undefined);
+  await recordAliases(context, commands.flatMap(latestStateOf), { deadlineMs });
+  const actors = actorsOf([actor]);
+  const taken = new Set<string>();
+  const writes = [...Map.groupBy(commands, ({ code }) => shardOfCode(map, code))].flatMap(([shard, own]) =>
+    proposalsOf(own).map(async (proposal) => {
+      const sent = actors === undefined ? proposal : proposal.map((command) => ({ ...command, actors }));
+      const results = await trackedWrite(actor, async () => shards.write(shard, sent, { deadlineMs }));
+      for (const [i, result] of results.entries()) {
+        if (lostRaces.has(result.kind)) taken.add(proposal[i]?.code ?? '');
+        else if (result.kind !== 'nothing' && result.kind !== 'link') throw failureOf(result);
+      }
+    }),
+  );
+  await Promise.all(writes);
+  return taken;
+}
+
+function commandOf(
+  context: CreateContext,
+  { code, create, replace }: Plan,
+  marked: (link: Link) => Link,
+): ImportCommand | undefined {
+  if (code === undefined) return undefined;
+  if (replace !== undefined) {
+    const { before, after, isEdit } = replace;
+    const link = isEdit ? asEdited(after) : marked(after);
+    const conditions = { restores: before.removal === 'deleted', ifCreator: before.link.creatorId };
+    return { type: 'replaceLink', dedup: ownDedup(context), code, link, ...conditions };
+  }
+  if (create === undefined) return undefined;
+  const { removal, versions } = create;
+  const link = create.link && marked(create.link);
+  const keepMs = context.policy.historyMs ?? 100 * 365 * 86_400_000;
+  return { type: 'importLink', code, link, removal: link === undefined ? removal : undefined, versions, keepMs };
+}
+
+/** For a removed link, this is the first version of its history, if there is one. */
+function latestStateOf(command: ImportCommand): readonly Pick<Link, 'code' | 'url'>[] {
+  const link = command.type === 'replaceLink' ? command.link : (command.link ?? command.versions[0]?.link);
+  return link === undefined ? [] : [{ code: command.code, url: link.url }];
+}
+
+function bytesOf(command: ImportCommand): number {
+  // If the link is in a chunk, the leader adds its history to the command.
+  if (command.type === 'replaceLink') return limits.recordValueMaxBytes + responseBytes(command.link);
+  const { link, removal, versions } = command;
+  let size = overheadBytes + (link === undefined ? (removal?.expiredUrl?.length ?? 0) : responseBytes(link));
+  for (const version of versions) size += overheadBytes + responseBytes(version.link);
+  return size;
+}
+
+function proposalsOf(commands: readonly ImportCommand[]): readonly (readonly ImportCommand[])[] {
+  const proposals: ImportCommand[][] = [];
+  let bytes = 0;
+  for (const command of commands) {
+    const size = bytesOf(command);
+    const last = proposals.at(-1);
+    if (last !== undefined && last.length < proposalMaxLinks && bytes + size <= limits.proposalMaxBytes / 2) {
+      last.push(command);
+      bytes += size;
+    } else {
+      proposals.push([command]);
+      bytes = size;
+    }
+  }
+  return proposals;
+}

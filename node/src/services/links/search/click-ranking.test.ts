@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
+import { dateOf, storeDailySums } from '../../analytics/clicks/testing/recorded-daily-sums.ts';
+import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
+import { ClickRanking } from './click-ranking.ts';
+
+async function rankingOf(links: number) {
+  const shards = new FakeShards(['i']);
+  const time = new ManualClock();
+  const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
+  for (let i = 0; i < links; i++) {
+    const link = { code: `${i % 2 === 0 ? 'a' : 'z'}${i}`, createRevision: 1, creatorId: 'ann' };
+    await storeDailySums(shards, link, { [dateOf(shards.nowMs)]: { n: 1, 'h:0': 1 } });
+  }
+  const index = new SqliteIndex(':memory:', 'test', 10);
+  onTestFinished(() => index.close());
+  const onFailure = (error: unknown): never => expect.fail(String(error));
+  const ranking = new ClickRanking({ ...dependencies, index, hasSpace: () => true, onFailure });
+  return { shards, time, ranking, setClicks: vi.spyOn(index, 'setClicks') };
+}
+
+test('copies the click total of every link to the index, across pages and shards', async () => {
+  const { ranking, setClicks } = await rankingOf(1200);
+  expect(await ranking.refresh(1000)).toBe(true);
+  expect(new Set(setClicks.mock.calls.flatMap(([totals]) => totals.map(({ code }) => code))).size).toBe(1200);
+});
+
+test('after each scan, pauses for ten times as long as the scan took', async () => {
+  const { time, ranking, setClicks } = await rankingOf(1);
+  const clock = vi.spyOn(time, 'monotonicMs').mockReturnValue(0);
+  setClicks.mockImplementationOnce(() => void clock.mockReturnValue(100));
+  await ranking.refresh(1000);
+  for (const [nowMs, scans] of [
+    [1099, 1],
+    [1100, 2],
+  ] as const) {
+    clock.mockReturnValue(nowMs);
+    await ranking.refresh(1000);
+    expect(setClicks).toHaveBeenCalledTimes(scans);
+  }
+});
+
+test('reports an incomplete refresh while a shard is unavailable', async () => {
+  const { shards, ranking } = await rankingOf(2);
+  shards.failures.set(2, new ServiceError('unavailable', 'no leader'));
+  expect(await ranking.refresh(1000)).toBe(false);
+  shards.failures.clear();
+  expect(await ranking.refresh(1000)).toBe(true);
+});
