@@ -8,6 +8,11 @@ const knownTextMaxBytes = 64;
  */
 const stringCache = Array.from<string | undefined>({ length: knownTextMaxBytes + 1 });
 
+/** Up to this length, `String.fromCharCode` is faster than TextDecoder. */
+const shortTextMaxBytes = 40;
+/** A reusable list of arguments for each length. */
+const charCodes = Array.from({ length: shortTextMaxBytes + 1 }, (_, length) => Array.from({ length }, () => 0));
+
 /** The bytes do not follow the format. */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError';
@@ -89,14 +94,9 @@ export class ByteReader {
     const length = this.varint();
     const known = length <= knownTextMaxBytes ? this.#knownText(length) : undefined;
     if (known !== undefined) return known;
-    const bytes = this.raw(length);
-    try {
-      const text = decoder.decode(bytes);
-      if (length <= knownTextMaxBytes && text.length === length) stringCache[length] = text;
-      return text;
-    } catch (cause) {
-      throw new DecodeError('text is not UTF-8', { cause });
-    }
+    const text = this.#shortAscii(length) ?? this.#decoded(length);
+    if (length <= knownTextMaxBytes && text.length === length) stringCache[length] = text;
+    return text;
   }
 
   /** @throws DecodeError if unread bytes remain */
@@ -110,6 +110,28 @@ export class ByteReader {
     for (let i = 0; i < length; i++) if (this.#bytes[this.#offset + i] !== text.charCodeAt(i)) return undefined;
     this.#offset += length;
     return text;
+  }
+
+  #shortAscii(length: number): string | undefined {
+    if (length > shortTextMaxBytes) return undefined;
+    this.#need(length);
+    const codes = charCodes[length] ?? [];
+    for (let i = 0; i < length; i++) {
+      const byte = this.#bytes[this.#offset + i] ?? 0;
+      if (byte > 0x7f) return undefined;
+      codes[i] = byte;
+    }
+    this.#offset += length;
+    return String.fromCharCode(...codes);
+  }
+
+  #decoded(length: number): string {
+    const bytes = this.raw(length);
+    try {
+      return decoder.decode(bytes);
+    } catch (cause) {
+      throw new DecodeError('text is not UTF-8', { cause });
+    }
   }
 
   #need(length: number): void {

@@ -3,8 +3,10 @@ import { assert, assertUnsigned } from './assert.ts';
 import { copyBytes, newBytes } from './bytes.ts';
 
 const encoder = new TextEncoder();
-/** The largest length whose varint prefix fits in one byte. */
-const asciiMaxLength = 127;
+/** TextEncoder is faster than a loop for longer text. The varint of this length must fit in one byte. */
+const asciiMaxLength = 48;
+/** Receives encoded text, because allocating a buffer takes several times as long as encoding a URL. */
+const encodedText = new Uint8Array(8 * 1024);
 /** Up to this length, copying byte by byte is cheaper than allocating the view that `set` needs. */
 const loopMaxBytes = 64;
 const intLimit = 2 ** 31;
@@ -83,7 +85,9 @@ export class ByteWriter {
 
   /** Writes the length in bytes, then the text as UTF-8. */
   text(text: string): this {
-    return this.#shortAscii(text) ? this : this.bytes(encoder.encode(text));
+    if (this.#shortAscii(text)) return this;
+    if (text.length * 3 > encodedText.length) return this.bytes(encoder.encode(text));
+    return this.bytes(encodedText.subarray(0, encoder.encodeInto(text, encodedText).written));
   }
 
   /** Returns the bytes for short-term use. They may be a view of a shared slab; see `newBytes`. */

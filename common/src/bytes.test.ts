@@ -3,11 +3,26 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteReader, DecodeError } from './byte-reader.ts';
 import { ByteWriter } from './byte-writer.ts';
-import { compareBytes, concatBytes, fromHex, fromUtf8, newBytes, prefixEnd, toHex, utf8 } from './bytes.ts';
+import { compareBytes, concatBytes, fromHex, fromUtf8, newBytes, prefixEnd, toHex, utf8, utf8Length } from './bytes.ts';
 
 const safeInteger = fc.maxSafeNat();
 
 describe('byte utilities', () => {
+  it.each(['', 'plain', 'Über – café', '😀 a', 'lone \uD83D', '\uDE00\uD83D'])('utf8Length measures %j', (text) => {
+    expect(utf8Length(text)).toBe(utf8(text).length);
+  });
+
+  it('texts of all lengths round-trip through a writer and a reader', () => {
+    const texts = [0, 40, 41, 48, 49, 64, 65, 128, 2730, 2731].flatMap((length) =>
+      ['a', 'é', '–'].flatMap((letter) => [letter.repeat(length), 'b'.repeat(length) + letter]),
+    );
+    for (const text of texts) {
+      const bytes = new ByteWriter().text(text).finish();
+      expect(bytes).toEqual(new ByteWriter().bytes(new TextEncoder().encode(text)).finish());
+      expect(new ByteReader(bytes).text()).toBe(text);
+    }
+  });
+
   it('any text round-trips through UTF-8', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.string({ unit: 'grapheme' })), (text) => {

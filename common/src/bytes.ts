@@ -81,10 +81,22 @@ function isAscii(bytes: Uint8Array): boolean {
   return all < 0x80;
 }
 
+/** Returns the length of `utf8(text)` without encoding the text. */
+export function utf8Length(text: string): number {
+  let length = text.length;
+  for (let i = 0; i < text.length; i++) {
+    const point = text.codePointAt(i) ?? 0;
+    if (point > 0x7f) length += point > 0x7ff ? 2 : 1;
+    // Such a code point is a surrogate pair.
+    if (point > 0xffff) i++;
+  }
+  return length;
+}
+
 /** Returns whether `text` takes at most `maxBytes` as UTF-8. */
 export function fitsUtf8(text: string, maxBytes: number): boolean {
   // A UTF-16 code unit takes one to three bytes, so most strings can be checked without encoding them.
-  return text.length * 3 <= maxBytes || (text.length <= maxBytes && utf8(text).length <= maxBytes);
+  return text.length * 3 <= maxBytes || (text.length <= maxBytes && utf8Length(text) <= maxBytes);
 }
 
 /** Compares unsigned bytes, as RocksDB's default comparator does. */

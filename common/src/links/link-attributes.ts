@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The optional fields of a link. Storage, validation, history, API fields, CLI flags, imports and exports are derived from
 // these tables.
-import { fitsUtf8, utf8 } from '../bytes.ts';
+import { assert, defined } from '../assert.ts';
+import { fitsUtf8, utf8Length } from '../bytes.ts';
 import { minimumLevel } from '../levels.ts';
 import type {
   AttributeSpec,
@@ -297,13 +298,33 @@ export function levelOfAttribute(name: LinkAttributeName): number {
   return spec.level ?? minimumLevel;
 }
 
-const attributeNames: ReadonlySet<string> = new Set(linkAttributeNames);
+/** Lists the attributes that are not undefined in a link. */
+export type AttributeLister<Name> = (link: LinkAttributeChanges) => readonly Name[];
 
-/** Most links have no attributes. Listing their fields is several times faster than looking up every attribute. */
-export function hasAnyAttribute(link: LinkAttributeChanges): boolean {
-  for (const name in link) if (link[name as LinkAttributeName] !== undefined && attributeNames.has(name)) return true;
-  return false;
+/**
+ * Returns a function that lists those of `names` that a link defines, in the order of `names`. A link has few of all
+ * attributes, so enumerating its fields is several times faster than looking up every name.
+ */
+export function attributeLister<Name extends LinkAttributeName>(names: readonly Name[]): AttributeLister<Name> {
+  assert(names.length <= 32, 'each attribute needs one bit of an integer');
+  const bits = new Map<string, number>(names.map((name, i) => [name, 1 << (31 - i)]));
+  return (link) => {
+    let found = 0;
+    for (const name in link) if (link[name as Name] !== undefined) found |= bits.get(name) ?? 0;
+    const listed: Name[] = [];
+    while (found !== 0) {
+      const i = Math.clz32(found);
+      listed.push(defined(names[i], 'attribute'));
+      found ^= 1 << (31 - i);
+    }
+    return listed;
+  };
 }
+
+export const attributeNamesIn = attributeLister(linkAttributeNames);
+export const publicAttributeNamesIn = attributeLister(publicAttributeNames);
+export const optionNamesIn = attributeLister(optionNames);
+const responseOptionNamesIn = attributeLister(responseOptionNames);
 
 /**
  * Returns the API name of an option that the link combines with a redirect status. Options need 302 and 303: browsers
@@ -334,21 +355,21 @@ export function isRedirectStatus(value: unknown): value is RedirectStatus {
 
 /** Returns the attributes that are set and not empty; undefined if there are none. */
 export function attributesOf(link: LinkAttributes): LinkAttributes | undefined {
-  return pick(link, linkAttributeNames);
+  return pick(link, attributeNamesIn(link));
 }
 
 export function publicAttributesOf(
   link: Pick<LinkAttributes, PublicAttributeName>,
 ): Pick<LinkAttributes, PublicAttributeName> | undefined {
-  return pick(link, publicAttributeNames);
+  return pick(link, publicAttributeNamesIn(link));
 }
 
 export function optionsOf(link: LinkOptions): LinkOptions | undefined {
-  return pick(link, optionNames);
+  return pick(link, optionNamesIn(link));
 }
 
 export function responseOptionsOf(link: LinkOptions): LinkOptions | undefined {
-  return pick(link, responseOptionNames);
+  return pick(link, responseOptionNamesIn(link));
 }
 
 export type LinkCard = Pick<LinkAttributes, 'cardTitle' | 'cardDescription' | 'cardImageUrl'>;
@@ -359,23 +380,24 @@ export function cardOf(link: LinkCard): LinkCard | undefined {
 }
 
 function pick(link: LinkAttributes, names: readonly LinkAttributeName[]): LinkAttributes | undefined {
-  let attributes: LinkAttributes | undefined;
+  let attributes: Record<string, AttributeValue> | undefined;
   for (const name of names) {
     const value = link[name];
-    if (value !== undefined && !isEmptyValue(value)) attributes = Object.assign(attributes ?? {}, { [name]: value });
+    if (value === undefined || isEmptyValue(value)) continue;
+    attributes ??= {};
+    attributes[name] = value;
   }
   return attributes;
 }
 
 /** Returns an upper bound for the size of the attributes in a row or a protobuf message. */
 export function attributeBytes(link: LinkAttributes): number {
-  if (!hasAnyAttribute(link)) return 0;
   const framingBytes = 8;
   let bytes = link.rules === undefined ? 0 : rulesBytes(link.rules);
-  for (const name of linkAttributeNames) {
+  for (const name of attributeNamesIn(link)) {
     const value = name === 'rules' ? undefined : link[name];
     if (value === undefined) continue;
-    for (const item of typeof value === 'object' ? value : [value]) bytes += utf8(String(item)).length + framingBytes;
+    for (const item of typeof value === 'object' ? value : [value]) bytes += utf8Length(String(item)) + framingBytes;
   }
   return bytes;
 }
@@ -413,14 +435,23 @@ export function attributeProblem(name: LinkAttributeName, value: AttributeValue)
       ? 'validFrom must be between the years 1970 and 9999'
       : `${apiNameOf(name)} must be between 1 and ${spec.max}`;
   }
-  const { kind, maxBytes } = spec;
-  const texts = typeof value === 'string' ? [value] : (value as AttributeValues['labels']);
+  if (typeof value === 'string') return textProblem(name, spec, value);
+  const texts = value as AttributeValues['labels'];
   if (texts.length > maxLabels) return `a link can have at most ${maxLabels} ${name}, got ${texts.length}`;
   for (const text of texts) {
-    if (!fitsUtf8(text, maxBytes))
-      return `${name} must be at most ${maxBytes} bytes${kind === 'labels' ? ' each' : ''}`;
-    if (!text.isWellFormed()) return `${name} must be valid Unicode`;
-    if (forbidden[kind].pattern.test(text)) return `${name} must not contain ${forbidden[kind].what}`;
+    const problem = textProblem(name, spec, text);
+    if (problem !== undefined) return problem;
   }
   return undefined;
+}
+
+function textProblem(
+  name: LinkAttributeName,
+  { kind, maxBytes }: { readonly kind: keyof typeof forbidden; readonly maxBytes: number },
+  text: string,
+): string | undefined {
+  if (!fitsUtf8(text, maxBytes)) return `${name} must be at most ${maxBytes} bytes${kind === 'labels' ? ' each' : ''}`;
+  if (!text.isWellFormed()) return `${name} must be valid Unicode`;
+  const { pattern, what } = forbidden[kind];
+  return pattern.test(text) ? `${name} must not contain ${what}` : undefined;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Estimates the size of links in gRPC responses, to limit the size of pages.
-import { utf8 } from '@shortlink/common/bytes.ts';
+import { utf8Length } from '@shortlink/common/bytes.ts';
 import { attributeBytes } from '@shortlink/common/links/link-attributes.ts';
 import type { Link } from '../../core/links/rows/link.ts';
 
@@ -15,5 +15,5 @@ const otherFieldsBytes = 80;
 /** Returns an upper bound for the size of a link in a gRPC response. */
 export function responseBytes(link: Link): number {
   const { code, url, creatorId } = link;
-  return utf8(code).length + url.length + utf8(creatorId).length + attributeBytes(link) + otherFieldsBytes;
+  return utf8Length(code) + url.length + utf8Length(creatorId) + attributeBytes(link) + otherFieldsBytes;
 }

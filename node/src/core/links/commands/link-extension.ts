@@ -5,7 +5,7 @@ import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { linkAttributeNames } from '@shortlink/common/links/link-attributes.ts';
+import { attributeNamesIn } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
 import { readColdLookup, coldLookupOf, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
 import type { ColdRow, ColdLookupResult } from '../../statemachine/commands/base/cold-lookup.ts';
@@ -48,7 +48,7 @@ export const linkExtension = {
     destinations !== undefined ||
     history !== undefined ||
     ifCreator !== undefined ||
-    (attributes !== undefined && linkAttributeNames.some((name) => attributes[name] !== undefined)),
+    (attributes !== undefined && attributeNamesIn(attributes).length > 0),
   write(writer: ByteWriter, extension: LinkExtension): void {
     const { attributes, ifCreator, history, coldHistory, destinations, allowsQueryStatus } = extension;
     writer.bytes(encodeAttributes(attributes ?? {}));
@@ -70,7 +70,7 @@ export const linkExtension = {
       throw new DecodeError(`a link command has the unknown flags ${flags}`);
     return {
       ...command,
-      attributes: block.length === 0 ? undefined : decodeAttributes(block),
+      attributes: block.length === 0 ? undefined : decodeAttributes(block, {}),
       ifCreator,
       history:
         (flags & hasHistory) === 0

@@ -2,7 +2,7 @@
 // Maps a link lookup to an outcome for the visitor: a redirect, not found (also for a disabled link), or gone (deleted
 // or expired).
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
-import { cardOf, hasAnyAttribute, responseOptionsOf } from '@shortlink/common/links/link-attributes.ts';
+import { attributeNamesIn, cardOf, responseOptionsOf } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkCard, LinkOptions } from '@shortlink/common/links/link-attributes.ts';
 import type { ReadResult } from '../../statemachine/reads/base/reads.ts';
 import type { Link } from '../rows/link.ts';
@@ -63,7 +63,7 @@ export function resolutionOf(result: ReadResult): LinkResolution {
   const { url, expiresAtMs, createRevision, resetRevision, creatorId, disabled, block } = result.link;
   if (disabled) return { kind: 'notFound', reason: block === undefined ? 'disabled' : 'blocked', expiresAtMs };
   const found = { kind: 'found', url, expiresAtMs, createRevision, resetRevision, creatorId } as const;
-  if (!hasAnyAttribute(result.link)) return found;
+  if (attributeNamesIn(result.link).length === 0) return found;
   const { reportClicks, externalId } = result.link;
   const extended = Object.assign(found, extrasOf({ reportClicks, externalId, card: cardOf(result.link) }));
   const options = responseOptionsOf(result.link);

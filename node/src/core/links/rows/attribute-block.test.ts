@@ -18,7 +18,7 @@ it.each([
 ])('stores the rule %j with the oldest tag that can hold it', (rule, hex) => {
   const attributes = { rules: [rule], block: 1 };
   expect(toHex(encodeAttributes(attributes))).toBe(hex);
-  expect(decodeAttributes(fromHex(hex))).toEqual(attributes);
+  expect(decodeAttributes(fromHex(hex), {})).toEqual(attributes);
 });
 
 it.each([
@@ -29,5 +29,5 @@ it.each([
   ['the tag for percentages without one', '1001000000000175'],
   ['an empty block', ''],
 ])('rejects %s', (_, hex) => {
-  expect(() => decodeAttributes(fromHex(hex))).toThrow(DecodeError);
+  expect(() => decodeAttributes(fromHex(hex), {})).toThrow(DecodeError);
 });

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the attributes of a link as tagged values in tag order (docs/spec/row-format.md).
+import { defined } from '@shortlink/common/assert.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import {
+  attributeNamesIn,
   attributeProblem,
-  hasAnyAttribute,
   isEmptyValue,
   linkAttributeNames,
   linkAttributes,
@@ -65,7 +66,7 @@ const fields: readonly StoredField[] = [
     codec: codecs[linkAttributes[name].kind],
   })),
   { tag: percentRulesTag, name: 'rules', codec: percentRulesCodec } as const,
-].toSorted((a, b) => a.tag - b.tag);
+];
 const fieldsByTag = new Map(fields.map((field) => [field.tag, field]));
 
 function writeRule(writer: ByteWriter, rule: RedirectRule): void {
@@ -85,24 +86,27 @@ function tagOf(name: LinkAttributeName, attributes: LinkAttributes): number {
 
 /** Returns no bytes if no attribute is set. */
 export function encodeAttributes(attributes: LinkAttributes): Uint8Array {
-  if (!hasAnyAttribute(attributes)) return emptyBytes;
-  let writer: ByteWriter | undefined;
-  for (const { tag, name, codec } of fields) {
-    const value = attributes[name];
-    if (value === undefined || tag !== tagOf(name, attributes)) continue;
-    writer ??= new ByteWriter();
-    codec.write(writer.varint(tag), value);
+  const names = attributeNamesIn(attributes);
+  if (names.length === 0) return emptyBytes;
+  const tags = names.map((name) => tagOf(name, attributes));
+  // The names are in the order of their own tags.
+  if (tags.includes(percentRulesTag)) tags.sort((a, b) => a - b);
+  const writer = new ByteWriter();
+  for (const tag of tags) {
+    const { name, codec } = defined(fieldsByTag.get(tag), 'field');
+    codec.write(writer.varint(tag), defined(attributes[name], 'attribute'));
   }
-  return writer?.finish() ?? emptyBytes;
+  return writer.finish();
 }
 
 /**
+ * Adds the attributes in the block to `target`, and returns it.
  * @throws DecodeError if the block is malformed or has an unknown tag. Unknown attributes must not be ignored, because
  * they may restrict access to the link.
  */
-export function decodeAttributes(block: Uint8Array): LinkAttributes {
+export function decodeAttributes<Target extends object>(block: Uint8Array, target: Target): Target & LinkAttributes {
   const reader = new ByteReader(block);
-  const attributes: Record<string, AttributeValue> = {};
+  const attributes = target as Record<string, AttributeValue>;
   let lastTag = 0;
   do {
     const tag = reader.varint();
@@ -110,13 +114,14 @@ export function decodeAttributes(block: Uint8Array): LinkAttributes {
     if (field === undefined) throw new DecodeError(`link attribute with unknown tag ${tag}`);
     if (tag <= lastTag) throw new DecodeError(`link attribute ${tag} is out of order`);
     const { name, codec } = field;
-    const isRepeated = name in attributes;
+    // Only rules have two tags.
+    const isRepeated = name === 'rules' && 'rules' in attributes;
     attributes[name] = codec.read(reader);
-    if (isRepeated || tag !== tagOf(name, attributes))
+    if (name === 'rules' && (isRepeated || tag !== tagOf(name, attributes)))
       throw new DecodeError(`link attribute ${name} has the wrong tag`);
     lastTag = tag;
   } while (reader.remaining > 0);
-  return attributes;
+  return target;
 }
 
 /**
@@ -136,10 +141,8 @@ export function withAttributeChanges<T extends LinkAttributes>(link: T, changes:
 }
 
 export function attributesProblem(attributes: LinkAttributes): string | undefined {
-  if (!hasAnyAttribute(attributes)) return undefined;
-  for (const name of linkAttributeNames) {
-    const value = attributes[name];
-    const problem = value === undefined ? undefined : attributeProblem(name, value);
+  for (const name of attributeNamesIn(attributes)) {
+    const problem = attributeProblem(name, defined(attributes[name], 'attribute'));
     if (problem !== undefined) return problem;
   }
   return undefined;

@@ -109,7 +109,7 @@ function readLive(reader: ByteReader, code: string, flags: number): Link {
   const { createRevision, revision, createdAtMs, updatedAtMs, expiresAtMs } = readLiveNumbers(reader, flags);
   const creatorId = reader.text();
   const url = reader.text();
-  const attributes = (flags & hasAttributes) === 0 ? undefined : decodeAttributes(reader.bytes());
+  const attributes = (flags & hasAttributes) === 0 ? undefined : reader.bytes();
   reader.end();
   const isDisabled = (flags & disabled) !== 0;
   const link = {
@@ -123,7 +123,7 @@ function readLive(reader: ByteReader, code: string, flags: number): Link {
     createRevision,
     revision,
   };
-  return attributes === undefined ? link : { ...link, ...attributes };
+  return attributes === undefined ? link : decodeAttributes(attributes, link);
 }
 
 function readKept(reader: ByteReader, code: string, flags: number): LinkRow {
@@ -150,7 +150,7 @@ function readLiveNumbers(
 function readDead(reader: ByteReader, flags: number): LinkRow {
   const revision = reader.varint();
   const timeMs = reader.varint();
-  const { expiredUrl, block } = (flags & hasAttributes) === 0 ? {} : decodeAttributes(reader.bytes());
+  const { expiredUrl, block } = (flags & hasAttributes) === 0 ? {} : decodeAttributes(reader.bytes(), {});
   reader.end();
   const row: DeadLink = { reason: (flags & expired) === 0 ? 'deleted' : 'expired', timeMs, revision };
   if (block !== undefined) return { kind: 'dead', dead: { ...row, block: { expiredUrl } } };

@@ -68,7 +68,7 @@ export function readLink(reader: ByteReader): Link {
   const createRevision = reader.varint();
   const revision = reader.varint();
   const link = { code, url, creatorId, createdAtMs, updatedAtMs, expiresAtMs, disabled, createRevision, revision };
-  return (flags & flagBits.hasAttributes) === 0 ? link : { ...link, ...decodeAttributes(reader.bytes()) };
+  return (flags & flagBits.hasAttributes) === 0 ? link : decodeAttributes(reader.bytes(), link);
 }
 
 export function writeDeadReason(writer: ByteWriter, reason: DeadReason): void {

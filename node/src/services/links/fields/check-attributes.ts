@@ -5,16 +5,16 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
 import {
   apiNameOf,
+  attributeNamesIn,
   attributeProblem,
-  hasAnyAttribute,
   isEmptyValue,
   levelOfAttribute,
-  linkAttributeNames,
   normalizeAttribute,
   redirectStatusRule,
   statusConflictOf,
 } from '@shortlink/common/links/link-attributes.ts';
 import type {
+  AttributeValue,
   LinkAttributeChanges,
   LinkAttributeName,
   LinkAttributes,
@@ -39,7 +39,8 @@ export function checkAttributes(
   level: number,
 ): LinkAttributes | undefined {
   assert(request.password === undefined, 'a password is hashed before its link is checked');
-  if (!hasAnyAttribute(request)) return undefined;
+  const names = attributeNamesIn(request);
+  if (names.length === 0) return undefined;
   // Reject zero, because the stored format uses it for "no limit", which is the opposite of what the caller asked for.
   if (request.maxVisits === 0)
     throw new ServiceError('invalid', 'maxVisits must be at least 1', { field: 'maxVisits' });
@@ -49,11 +50,9 @@ export function checkAttributes(
       field: 'passwordHash',
     });
   const checked = withCheckedUrls(request, destinations);
-  let attributes: LinkAttributes | undefined;
-  for (const name of linkAttributeNames) {
-    const given = checked[name];
-    if (given === undefined) continue;
-    const value = normalizeAttribute(name, given);
+  let attributes: Record<string, AttributeValue> | undefined;
+  for (const name of names) {
+    const value = normalizeAttribute(name, checked[name] ?? null);
     const problem = attributeProblem(name, value);
     if (problem !== undefined) throw new ServiceError('invalid', problem, { field: apiNameOf(name) });
     if (levelOfAttribute(name) > level) {
@@ -61,7 +60,8 @@ export function checkAttributes(
       if (isEmptyValue(value)) continue;
       throw levelError(name, level);
     }
-    attributes = Object.assign(attributes ?? {}, { [name]: value });
+    attributes ??= {};
+    attributes[name] = value;
   }
   const option = attributes && statusConflictOf(attributes);
   if (option !== undefined) throw statusConflict(option);
