@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { directoryCycles } from './folders.ts';
 import { importsOf } from './imports.ts';
 import { allowed, layerProblem, layerOf } from './layers.ts';
+import { crossesLinkBoundary, linkImporters } from './link-boundary.ts';
 import { isGenerated, isTest, readSource, sourceFiles } from './tree.ts';
 
 const sources = sourceFiles().filter((path) => /\.tsx?$/.test(path) && !isGenerated(path));
@@ -22,6 +23,24 @@ describe('layering', () => {
   test('every source directory has a layering rule', () => {
     const layers = new Set(sources.flatMap((path) => layerOf(path) ?? []));
     expect([...layers].filter((layer) => allowed[layer] === undefined)).toEqual([]);
+  });
+});
+
+describe('the boundary between the store and links', () => {
+  test('exactly the listed files of the store import link code', () => {
+    const importers = sources.filter((path) => !isTest(path) && crossesLinkBoundary(path, readSource(path)));
+    const listed = Object.keys(linkImporters).map((path) => `node/src/${path}`);
+    expect(importers).toEqual(listed.toSorted());
+  });
+
+  test.each([
+    ['node/src/core/raft/log.ts', `import type { Link } from '../links/rows/link.ts';`, true],
+    ['node/src/engine/host/turn.ts', `import { x } from '../../core/links/changed-links.ts';`, true],
+    ['node/src/engine/host/turn.ts', `import { x } from '../links/cache/link-cache.ts';`, true],
+    ['node/src/engine/links/cache/link-cache.ts', `import { x } from '../../../core/links/rows/link.ts';`, false],
+    ['node/src/services/links/links.ts', `import { x } from '../../core/links/rows/link.ts';`, false],
+  ])('%s with %s crosses it: %s', (file, text, isCrossing) => {
+    expect(crossesLinkBoundary(file, text)).toBe(isCrossing);
   });
 });
 

@@ -10,8 +10,8 @@ import type { Command } from '../../../node/src/core/statemachine/commands/table
 import type { ReadOp } from '../../../node/src/core/statemachine/reads/base/reads.ts';
 import { executeRead } from '../../../node/src/core/statemachine/reads/execute-read.ts';
 import { emptyConfState } from '../../../node/src/core/statemachine/state/shard-state.ts';
+import { LinkVersions } from '../../../node/src/engine/contract/link-versions.ts';
 import { ShardSignal } from '../../../node/src/engine/contract/shard-signal.ts';
-import { LinkVersions } from '../../../node/src/engine/links/link-versions.ts';
 import { putInitialShardState, ShardMachine } from '../../../node/src/engine/machines/shard-machine.ts';
 import { stateReader } from '../../../node/src/engine/storage/state-reader.ts';
 import { encodeList } from '../../../node/src/engine/wire/shard-payload.ts';

@@ -2,10 +2,10 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { findShard } from '../../src/core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../src/core/cluster/cluster-map.ts';
-import { inRange } from '../../src/core/links/codes/code-space.ts';
 import type { Entry } from '../../src/core/raft/model/types.ts';
 import type { Command } from '../../src/core/statemachine/commands/table.ts';
 import { decodeEntry } from '../../src/core/statemachine/entry-codec.ts';
+import { inRange } from '../../src/core/statemachine/rows/routing-range.ts';
 import type { TurnWork } from '../../src/engine/host/turn-work.ts';
 import type { Violations } from './violations.ts';
 

@@ -4,7 +4,7 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import { decodeCommand, encodeCommand } from '../../src/core/statemachine/command-codec.ts';
 import type { Command } from '../../src/core/statemachine/commands/table.ts';
 import type { BarrierOutcome, EngineApi } from '../../src/engine/contract/engine-api.ts';
-import { LinkVersions } from '../../src/engine/links/link-versions.ts';
+import { LinkVersions } from '../../src/engine/contract/link-versions.ts';
 import { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import { errorPayload } from '../../src/engine/wire/respond.ts';
 import { decodeList, encodeList } from '../../src/engine/wire/shard-payload.ts';

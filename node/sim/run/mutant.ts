@@ -2,9 +2,9 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ChunkWorkPorts, ChunkWorkSettings } from '../../src/engine/cold/open-chunk-work.ts';
 import type { EngineApi } from '../../src/engine/contract/engine-api.ts';
+import type { LinkVersions } from '../../src/engine/contract/link-versions.ts';
 import type { Replica } from '../../src/engine/host/replica.ts';
 import type { Turn } from '../../src/engine/host/turn.ts';
-import type { LinkVersions } from '../../src/engine/links/link-versions.ts';
 import type { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import type { ColdTier } from '../../src/ports/cold-tier.ts';
 import type { KvReader } from '../../src/ports/kv-engine.ts';

@@ -9,9 +9,9 @@ import type { Random } from '../ports/random.ts';
 import type { SearchEndpoint } from '../ports/search-index.ts';
 import type { EngineObserver } from './contract/engine-observer.ts';
 import type { LeaseBoard } from './contract/lease-board.ts';
+import type { LinkVersions } from './contract/link-versions.ts';
 import type { ShardSignal } from './contract/shard-signal.ts';
 import type { Turn } from './host/turn.ts';
-import type { LinkVersions } from './links/link-versions.ts';
 
 /**
  * The engine's dependencies, such as RocksDB, the network and the clock. They are its only sources of nondeterminism.

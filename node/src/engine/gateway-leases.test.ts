@@ -3,8 +3,8 @@ import { defined } from '@shortlink/common/assert.ts';
 import { expect, it, vi } from 'vitest';
 import { leaseLengthMs } from '../core/lease/lease-times.ts';
 import type { EngineConfig } from './contract/engine-config.ts';
+import { LinkVersions } from './contract/link-versions.ts';
 import type { Engine } from './engine.ts';
-import { LinkVersions } from './links/link-versions.ts';
 import { create, formedCluster, write } from './testing/engine-client.ts';
 import { servingThread } from './testing/serving-thread.ts';
 

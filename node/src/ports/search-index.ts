@@ -93,7 +93,7 @@ export interface ShardProgress {
 }
 
 /** The codes in [gte, lt). The range has no upper bound if `lt` is undefined. */
-export interface CodeRange {
+export interface RoutingRange {
   readonly gte: string | Uint8Array;
   readonly lt: string | Uint8Array | undefined;
 }
@@ -123,9 +123,9 @@ export interface SearchIndex {
   update(update: IndexUpdate): void;
   /** Writes pending updates to disk. */
   commit(): void;
-  codesIn(range: CodeRange): readonly string[];
+  codesIn(range: RoutingRange): readonly string[];
   /** Returns the links whose `statusUntilMs` has passed. */
-  outdatedCodes(range: CodeRange, nowMs: number, limit: number): readonly string[];
+  outdatedCodes(range: RoutingRange, nowMs: number, limit: number): readonly string[];
   /** Returns matches that follow `after`, newest first. */
   find(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[];
   /** Like `find`, but oldest first. */

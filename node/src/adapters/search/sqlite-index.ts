@@ -7,7 +7,7 @@ import { importedClicks } from '@shortlink/common/links/link-origin.ts';
 import { isLive } from '@shortlink/common/links/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import type {
-  CodeRange,
+  RoutingRange,
   CreatorCount,
   IndexedLink,
   IndexUpdate,
@@ -140,11 +140,11 @@ export class SqliteIndex implements SearchIndex {
     this.#db.exec('COMMIT');
   }
 
-  codesIn({ gte, lt = afterAllCodes }: CodeRange): readonly string[] {
+  codesIn({ gte, lt = afterAllCodes }: RoutingRange): readonly string[] {
     return this.#sql(`SELECT code FROM links WHERE ${inRange}`).all(gte, lt).map(codeOf);
   }
 
-  outdatedCodes({ gte, lt = afterAllCodes }: CodeRange, nowMs: number, limit: number): readonly string[] {
+  outdatedCodes({ gte, lt = afterAllCodes }: RoutingRange, nowMs: number, limit: number): readonly string[] {
     const sql = `SELECT code FROM links INDEXED BY changing WHERE until_ms <= ? AND ${inRange} LIMIT ?`;
     return this.#sql(sql).all(nowMs, gte, lt, limit).map(codeOf);
   }

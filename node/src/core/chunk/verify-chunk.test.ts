@@ -3,7 +3,7 @@ import { DecodeError, ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { IndexBlock } from './blocks/index-block.ts';
+import { IndexBlock } from '../links/chunk/index-block.ts';
 import { RowBlock } from './blocks/row-block.ts';
 import { ChunkCorruptError } from './format/chunk-corrupt-error.ts';
 import { encodeNumbers } from './format/number-column.ts';

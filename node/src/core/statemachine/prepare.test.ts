@@ -2,14 +2,15 @@
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
 import { codeAt } from '../links/codes/code-list.ts';
-import { inRange } from '../links/codes/code-space.ts';
-import type { CodeRange, RandomBytes } from '../links/codes/code-space.ts';
+import type { RandomBytes } from '../links/codes/code-space.ts';
 import { routingPoint } from '../links/codes/routing-point.ts';
 import type { CreateLink } from '../links/commands/create-link.ts';
 import type { Command } from './commands/table.ts';
 import { prepareCommands } from './prepare.ts';
 import type { Prepared } from './prepare.ts';
 import { routingKeyOf } from './routing.ts';
+import { inRange } from './rows/routing-range.ts';
+import type { RoutingRange } from './rows/routing-range.ts';
 import {
   createLink,
   createLinks,
@@ -23,7 +24,7 @@ import {
 } from './testing/commands.ts';
 import { TestShard } from './testing/test-shard.ts';
 
-const everything: CodeRange = { start: new Uint8Array(0), end: undefined };
+const everything: RoutingRange = { start: new Uint8Array(0), end: undefined };
 
 /** A simple deterministic generator. */
 function seeded(seed = 1): RandomBytes {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { drawCodes } from '../links/codes/draw-codes.ts';
-import type { Draw, DrawContext } from '../links/codes/draw-codes.ts';
+import type { DrawContext } from '../links/codes/draw-codes.ts';
 import { actorAt } from './commands/base/actors.ts';
+import type { Draw } from './commands/base/command-spec.ts';
 import { commandProblem, specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
 import { isOwned } from './routing.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which shard executes a command.
 import { drawnCodes } from '../links/codes/code-list.ts';
-import { inRange } from '../links/codes/code-space.ts';
-import type { CodeRange } from '../links/codes/code-space.ts';
 import { specOf } from './commands/table.ts';
 import type { Command } from './commands/table.ts';
+import { inRange } from './rows/routing-range.ts';
+import type { RoutingRange } from './rows/routing-range.ts';
 import { isOverviewSeries, seriesRoutingKey } from './rows/series-row.ts';
 
 /**
@@ -15,7 +15,7 @@ export function routingKeyOf(command: Command): Uint8Array | undefined {
 }
 
 /** Returns whether the shard with this range may execute the command. */
-export function isOwned(command: Command, range: CodeRange): boolean {
+export function isOwned(command: Command, range: RoutingRange): boolean {
   return specOf(command)
     .routingKeys(command)
     .every((key) => inRange(range, key));

@@ -5,7 +5,7 @@ import type { Cut, KeySpan, WeightedKey } from '../../core/balance/key-sample.ts
 import { findShard } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { encodeJson } from '../../core/cluster/map-codec.ts';
-import { inRange } from '../../core/links/codes/code-space.ts';
+import { inRange } from '../../core/statemachine/rows/routing-range.ts';
 import type { LoadReport } from '../../ports/admin.ts';
 import type { Clock, Timers } from '../../ports/clock.ts';
 import type { Replica } from '../host/replica.ts';

@@ -2,7 +2,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { EngineApi } from '../contract/engine-api.ts';
-import type { LinkVersions } from '../links/link-versions.ts';
+import type { LinkVersions } from '../contract/link-versions.ts';
 
 interface ReleaseCheckOptions {
   readonly engine: Pick<EngineApi, 'released'>;

@@ -4,7 +4,7 @@ import type { LeaseMessage } from '../../core/lease/lease-message.ts';
 import type { RawNode } from '../../core/raft/raw-node.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LeaseBoard } from '../contract/lease-board.ts';
-import type { LinkVersions } from '../links/link-versions.ts';
+import type { LinkVersions } from '../contract/link-versions.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { GroupLog } from '../storage/group-log.ts';
 

@@ -13,7 +13,6 @@ import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { RetainedRows } from '../../core/chunk/rows/retained-rows.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { inheritedClicks, namedAfterSource } from '../../core/links/clicks/rows/click-records.ts';
-import { inRange } from '../../core/links/codes/code-space.ts';
 import { historySuffix } from '../../core/links/rows/link-history.ts';
 import { isIndexed, staleIndexRows } from '../../core/statemachine/commands/resharding/inherit-row.ts';
 import type { ReadResultOf, WantedRows } from '../../core/statemachine/reads/base/reads.ts';
@@ -23,6 +22,7 @@ import type { CopiedRow, IndexTombstone, RowName } from '../../core/statemachine
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import { decodeKvValue } from '../../core/statemachine/rows/kv-row.ts';
 import { latin1 } from '../../core/statemachine/rows/point-id.ts';
+import { inRange } from '../../core/statemachine/rows/routing-range.ts';
 import { routingKeyOfRow, suffixBounds } from '../../core/statemachine/rows/row-owner.ts';
 import { streamBatchKey } from '../../core/statemachine/rows/stream-keys.ts';
 import type { BatchSpan, FillProgress } from '../../core/statemachine/state/resharding-state.ts';

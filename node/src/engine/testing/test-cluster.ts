@@ -12,9 +12,9 @@ import type { Random } from '../../ports/random.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import { silentObserver } from '../contract/engine-observer.ts';
 import { LeaseBoard } from '../contract/lease-board.ts';
+import { LinkVersions } from '../contract/link-versions.ts';
 import { ShardSignal } from '../contract/shard-signal.ts';
 import { Engine } from '../engine.ts';
-import { LinkVersions } from '../links/link-versions.ts';
 import { DirectNetwork } from './direct-peers.ts';
 import { steppedHandler, steppedPeers } from './stepped-peers.ts';
 

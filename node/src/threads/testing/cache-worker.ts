@@ -9,7 +9,7 @@ import { measureLimits } from '../shared/measure-limits.ts';
 const limits = measureLimits();
 
 /**
- * The estimated size of a row. It matches the way that IndexBlock (core/chunk/blocks) stores rows and computes their
+ * The estimated size of a row. It matches the way that IndexBlock (core/links/chunk) stores rows and computes their
  * size.
  */
 const rowBytes = 500;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { WritableChunkModel } from '../../links/chunk/chunk-model.ts';
+import { encodeIndexBlock } from '../../links/chunk/index-block-encoder.ts';
+import { isIndexNamespace } from '../../links/chunk/index-row-parts.ts';
 import { encodeLinkBlock } from '../../links/chunk/link-block-encoder.ts';
 import type { WritableLinkModel } from '../../links/chunk/link-model.ts';
 import { trainLinkModel } from '../../links/chunk/train-link-model.ts';
@@ -8,8 +10,6 @@ import { chooseDictionary } from '../format/choose-dictionary.ts';
 import type { ChunkParameters } from '../format/chunk-parameters.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 import type { Compression } from '../format/frame.ts';
-import { encodeIndexBlock } from './index-block-encoder.ts';
-import { isIndexNamespace } from './index-row-parts.ts';
 import { encodeRowBlock, rowBlockPayload } from './row-block-encoder.ts';
 
 /**

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ChunkModel } from '../../links/chunk/chunk-model.ts';
+import { IndexBlock } from '../../links/chunk/index-block.ts';
 import { LinkBlock } from '../../links/chunk/link-block.ts';
 import { blockEncodings } from '../format/block.ts';
 import type { Block } from '../format/block.ts';
 import type { ChunkCodec } from '../format/chunk-codec.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
 import { readFrame } from '../format/frame.ts';
-import { IndexBlock } from './index-block.ts';
 import { RowBlock } from './row-block.ts';
 
 export interface BlockContext {

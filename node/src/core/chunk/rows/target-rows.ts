@@ -2,8 +2,8 @@
 // Selects the rows of a split's target from the chunks of its source.
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { inheritedClicks } from '../../links/clicks/rows/click-records.ts';
-import { inRange } from '../../links/codes/code-space.ts';
 import { generationNamespaces, namespaces } from '../../statemachine/rows/keys.ts';
+import { inRange } from '../../statemachine/rows/routing-range.ts';
 import { routingKeyInChunk, suffixBounds } from '../../statemachine/rows/row-owner.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
 

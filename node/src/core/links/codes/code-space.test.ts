@@ -2,7 +2,8 @@
 import { compareBytes, fromUtf8, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { codeSpace, drawCode, inRange } from './code-space.ts';
+import { inRange } from '../../statemachine/rows/routing-range.ts';
+import { codeSpace, drawCode } from './code-space.ts';
 import type { RandomBytes } from './code-space.ts';
 import { routingPoint } from './routing-point.ts';
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Generates random link codes within a shard's key range. Codes are numbers whose numeric order matches their
 // byte order, so the codes of one length in a key range form an interval of integers.
-import { compareBytes, emptyBytes, toHex, utf8 } from '@shortlink/common/bytes.ts';
+import { emptyBytes, toHex, utf8 } from '@shortlink/common/bytes.ts';
+import type { RoutingRange } from '../../statemachine/rows/routing-range.ts';
 
 /** The digits of generated codes, in byte order. */
 export const alphabets = {
@@ -13,12 +14,6 @@ export type Alphabet = keyof typeof alphabets;
 const digitBytes = { full: utf8(alphabets.full), unambiguous: utf8(alphabets.unambiguous) };
 /** Unambiguous codes may be at most this many times denser in one shard than in the whole cluster. */
 const crowdingMax = 4n;
-
-/** A range [start, end) of routing keys. If `end` is undefined, the range has no upper bound. */
-export interface CodeRange {
-  readonly start: Uint8Array;
-  readonly end: Uint8Array | undefined;
-}
 
 /** The generated codes of one length within a key range, as the integer interval [first, first + count). */
 export interface CodeSpace {
@@ -37,11 +32,7 @@ export interface RandomBytes {
   bytes(length: number): Uint8Array;
 }
 
-export function inRange(range: CodeRange, key: Uint8Array): boolean {
-  return compareBytes(range.start, key) <= 0 && (range.end === undefined || compareBytes(key, range.end) < 0);
-}
-
-export function codeSpace(range: CodeRange, length: number, alphabet: Alphabet = 'full'): CodeSpace {
+export function codeSpace(range: RoutingRange, length: number, alphabet: Alphabet = 'full'): CodeSpace {
   const digits = digitBytes[alphabet];
   const first = codesBelow(range.start, length, digits);
   const all = BigInt(digits.length) ** BigInt(length);
@@ -55,9 +46,9 @@ export function codeSpace(range: CodeRange, length: number, alphabet: Alphabet =
  * Whether the range has too few unambiguous codes for its share of the creates. It may have none, and a few would soon
  * be used up, and easy to guess.
  */
-export function lacksUnambiguousCodes(range: CodeRange, length: number): boolean {
+export function lacksUnambiguousCodes(range: RoutingRange, length: number): boolean {
   const everyKey = { start: emptyBytes, end: undefined };
-  const count = (keys: CodeRange, alphabet: Alphabet): bigint => codeSpace(keys, length, alphabet).count;
+  const count = (keys: RoutingRange, alphabet: Alphabet): bigint => codeSpace(keys, length, alphabet).count;
   const fairCount = (count(everyKey, 'unambiguous') * count(range, 'full')) / count(everyKey, 'full');
   return count(range, 'unambiguous') * crowdingMax <= fairCount;
 }
@@ -66,7 +57,7 @@ export function lacksUnambiguousCodes(range: CodeRange, length: number): boolean
  * Returns a short key that divides the generated codes of a range about evenly. Returns undefined if the range contains
  * too few codes.
  */
-export function middleCode(range: CodeRange): Uint8Array | undefined {
+export function middleCode(range: RoutingRange): Uint8Array | undefined {
   for (let length = 1; length <= halfDigits; length++) {
     const { first, count } = codeSpace(range, length);
     if (count >= 8n) return utf8(codeOf(length, first + count / 2n));

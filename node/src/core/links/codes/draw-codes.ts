@@ -1,32 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { joinCode } from '@shortlink/common/links/domains.ts';
+import type { Draw } from '../../statemachine/commands/base/command-spec.ts';
 import { linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
 import type { ShardScope } from '../../statemachine/rows/keys.ts';
+import { inRange } from '../../statemachine/rows/routing-range.ts';
+import type { RoutingRange } from '../../statemachine/rows/routing-range.ts';
 import { hotGetMany } from '../../statemachine/state/generations.ts';
 import type { ShardState } from '../../statemachine/state/shard-state.ts';
 import type { StateReader } from '../../statemachine/state/state-reader.ts';
-import { codeSpace, drawCode, inRange, lacksUnambiguousCodes } from './code-space.ts';
-import type { CodeRange, CodeSpace, RandomBytes } from './code-space.ts';
+import { codeSpace, drawCode, lacksUnambiguousCodes } from './code-space.ts';
+import type { CodeSpace, RandomBytes } from './code-space.ts';
 import { isOffensive } from './offensive-codes.ts';
 
 export interface DrawContext {
   readonly reader: StateReader;
   readonly scope: ShardScope;
   readonly state: Pick<ShardState, 'generations'>;
-  readonly shardRange: CodeRange;
+  readonly shardRange: RoutingRange;
   /** Must be cryptographically secure, so that codes are hard to guess. */
   readonly random: RandomBytes;
   readonly unambiguousCodes?: boolean | undefined;
-}
-
-/** A draw is a request to generate one code for a proposal. */
-export interface Draw {
-  readonly length: number;
-  readonly domain?: string | undefined;
-  /** No link will have the code, so it may be offensive. */
-  readonly isDeclined?: true;
-  code: string | undefined;
 }
 
 /**

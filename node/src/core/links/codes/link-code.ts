@@ -28,3 +28,13 @@ export function isLinkCode(text: string): boolean {
 export function isHostName(text: string): boolean {
   return text.length <= domainLimits.hostMaxBytes && hostPattern.test(text);
 }
+
+export function codeProblem(code: string): string | undefined {
+  return isLinkCode(code) ? undefined : 'code is not a link code';
+}
+
+export function codeLengthProblem(codeLength: number): string | undefined {
+  const { generatedCodeMinLength: min, generatedCodeMaxLength: max } = limits;
+  if (Number.isInteger(codeLength) && codeLength >= min && codeLength <= max) return undefined;
+  return `codeLength must be ${min} to ${max}, got ${codeLength}`;
+}

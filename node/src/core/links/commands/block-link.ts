@@ -9,9 +9,9 @@ import { changesLink } from '../../statemachine/commands/base/command-effects.ts
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
 import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { codeProblem } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import { readFlag, writeFlag } from '../../statemachine/rows/wire-fields.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { individualCause, withBlock } from '../rows/blocked-link.ts';
 import { isBlocked, linkIn, revisionOf } from '../rows/link-row.ts';
 import type { DeadLink, LinkRow } from '../rows/link-row.ts';

@@ -9,13 +9,14 @@ import { readColdLookup, writeColdLookup } from '../../statemachine/commands/bas
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
 import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { codeProblem, numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
 import { findRecord, replaceRecord } from '../../statemachine/commands/records/record-rows.ts';
 import { coldCheckOfRecords } from '../../statemachine/commands/series/series-rows.ts';
 import type { ColdLookups } from '../../statemachine/commands/series/series-rows.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
 import { readList, writeList } from '../../statemachine/rows/wire-fields.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { encodeVisitCount, visitsOf, visitsSuffix } from '../rows/link-visits.ts';
 import { findLink, linkRowOf } from './link-rows.ts';
 

@@ -19,12 +19,7 @@ import type {
 } from '../../statemachine/commands/base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
 import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import {
-  codeLengthProblem,
-  codeProblem,
-  numberProblem,
-  textProblem,
-} from '../../statemachine/commands/base/field-problems.ts';
+import { numberProblem, textProblem } from '../../statemachine/commands/base/field-problems.ts';
 import { updateIndexes } from '../../statemachine/commands/base/update-indexes.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import {
@@ -35,7 +30,7 @@ import {
   writeOptional,
   writeOptionalNumber,
 } from '../../statemachine/rows/wire-fields.ts';
-import { isHostName } from '../codes/link-code.ts';
+import { codeLengthProblem, codeProblem, isHostName } from '../codes/link-code.ts';
 import { routingPoint } from '../codes/routing-point.ts';
 import { withAttributeChanges } from '../rows/attribute-block.ts';
 import { linkIndexes } from '../rows/indexes.ts';

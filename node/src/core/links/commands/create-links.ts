@@ -8,7 +8,7 @@ import type { CodesSpec, ColdCheckSpec, CommandSpec } from '../../statemachine/c
 import { findDedupRow, putDedupRow } from '../../statemachine/commands/base/dedup-rows.ts';
 import { dedupProblem, readDedup, startDedupRow, writeDedup } from '../../statemachine/commands/base/dedup.ts';
 import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { codeLengthProblem, numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult, LinkNotCreated } from '../../statemachine/results/command-result.ts';
 import { encodeIndexRow } from '../../statemachine/rows/index-row.ts';
 import { expiryIndexSuffix, namespaces } from '../../statemachine/rows/keys.ts';
@@ -19,6 +19,7 @@ import {
   writeOptionalNumber,
 } from '../../statemachine/rows/wire-fields.ts';
 import { codeAt, codesProblem, drawnCodes } from '../codes/code-list.ts';
+import { codeLengthProblem } from '../codes/link-code.ts';
 import { routingPoint } from '../codes/routing-point.ts';
 import { creatorEntryKey } from '../rows/indexes.ts';
 import { encodeNewLink } from '../rows/link-row.ts';

@@ -3,9 +3,9 @@ import type { ApplyContext } from '../../statemachine/commands/base/apply-contex
 import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
 import { collectsLink } from '../../statemachine/commands/base/command-effects.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { codeProblem } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import { coldExpiryLevel } from '../../stored-levels.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkChange } from './link-extension.ts';
 import { findLink, isExpiryHeld, keepLink } from './link-rows.ts';

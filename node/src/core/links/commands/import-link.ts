@@ -10,12 +10,13 @@ import type { ApplyContext } from '../../statemachine/commands/base/apply-contex
 import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
 import type { ColdLookupResult } from '../../statemachine/commands/base/cold-lookup.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { codeProblem, numberProblem, textProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberProblem, textProblem } from '../../statemachine/commands/base/field-problems.ts';
 import { replaceRecord } from '../../statemachine/commands/records/record-rows.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
 import { readList, readOptional, writeList, writeOptional } from '../../statemachine/rows/wire-fields.ts';
 import { expiredLinkLevel } from '../../stored-levels.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { decodeVersion, encodeHistory, encodeVersion, historySuffix, isRemoval } from '../rows/link-history.ts';
 import type { LinkVersion } from '../rows/link-history.ts';
 import { isExpired, keptRow } from '../rows/link-row.ts';

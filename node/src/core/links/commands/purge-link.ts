@@ -9,12 +9,12 @@ import { changesLink } from '../../statemachine/commands/base/command-effects.ts
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
 import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { codeProblem } from '../../statemachine/commands/base/field-problems.ts';
 import { findRecord, replaceRecord } from '../../statemachine/commands/records/record-rows.ts';
 import { recordRows } from '../../statemachine/commands/series/series-rows.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import { recordSuffix } from '../../statemachine/rows/record-row.ts';
 import { clickResetLevel } from '../../stored-levels.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { formerDestinationsKey } from '../rows/former-destinations.ts';
 import { historySuffix } from '../rows/link-history.ts';
 import { isBlocked } from '../rows/link-row.ts';

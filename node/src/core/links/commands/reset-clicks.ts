@@ -8,9 +8,10 @@ import { changesLink } from '../../statemachine/commands/base/command-effects.ts
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
 import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { codeProblem, numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../statemachine/rows/wire-fields.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';
 import type { LinkChange } from './link-extension.ts';
 import { changeLink, findLinkToChange } from './link-rows.ts';

@@ -9,9 +9,10 @@ import { changesLink } from '../../statemachine/commands/base/command-effects.ts
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
 import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { codeProblem, numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../statemachine/rows/wire-fields.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { withBlock } from '../rows/blocked-link.ts';
 import { versionToRestore } from '../rows/link-history.ts';
 import { isBlocked, isExpired } from '../rows/link-row.ts';

@@ -7,10 +7,11 @@ import { nextRevision } from '../../statemachine/commands/base/apply-context.ts'
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { codeProblem, numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import { readOptionalNumber, writeOptionalNumber } from '../../statemachine/rows/wire-fields.ts';
 import { coldExpiryLevel } from '../../stored-levels.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { withAttributeChanges } from '../rows/attribute-block.ts';
 import { withBlock } from '../rows/blocked-link.ts';
 import { isExpired, linkIn, remainsOf } from '../rows/link-row.ts';

@@ -11,7 +11,7 @@ import { changesLink } from '../../statemachine/commands/base/command-effects.ts
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
 import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
 import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { codeProblem, numberProblem, textProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberProblem, textProblem } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
 import {
   readFlag,
@@ -21,6 +21,7 @@ import {
   writeOptional,
   writeOptionalNumber,
 } from '../../statemachine/rows/wire-fields.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { withAttributeChanges } from '../rows/attribute-block.ts';
 import { lacksFormerDestinations, recordFormerDestinations } from './destination-rows.ts';
 import { extensionProblem, linkChangeSpec } from './link-extension.ts';

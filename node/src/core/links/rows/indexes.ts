@@ -2,9 +2,9 @@
 // Defines the secondary indexes of links and records. The state machine maintains the indexes from these definitions,
 // and a restore uses the same definitions to rebuild the indexes.
 import { utf8 } from '@shortlink/common/bytes.ts';
-import type { Revision } from '@shortlink/common/ids.ts';
 import { decodeEvent, eventIndexKey } from '../../statemachine/rows/event-row.ts';
 import { encodeIndexRow, indexTombstone } from '../../statemachine/rows/index-row.ts';
+import type { IndexSpec } from '../../statemachine/rows/index-row.ts';
 import {
   creationPosition,
   creatorIndexSuffix,
@@ -13,21 +13,11 @@ import {
   linkSuffix,
   namespaces,
 } from '../../statemachine/rows/keys.ts';
-import type { CreationOrder, Namespace } from '../../statemachine/rows/keys.ts';
+import type { CreationOrder } from '../../statemachine/rows/keys.ts';
 import { encodeRecordRow, recordKinds, recordTombstone } from '../../statemachine/rows/record-row.ts';
 import type { RecordRow } from '../../statemachine/rows/record-row.ts';
 import { isRemoval, latestVersion } from './link-history.ts';
 import type { LinkRow } from './link-row.ts';
-
-/** An entry in an older generation or a chunk can be stale, so readers check each entry against its source row. */
-export interface IndexSpec<Source> {
-  readonly namespace: Namespace;
-  /** Returns the key suffix and value of the source's entry; undefined if it has none. */
-  entryOf(source: Source): { readonly key: Uint8Array; readonly value: Uint8Array } | undefined;
-  tombstone(revision: Revision): Uint8Array;
-  /** True if the entry is rewritten on every change to the source row, even when its key stays the same. */
-  readonly isRewritten: boolean;
-}
 
 /** The part of a shard's state that selects the form of its creator index. */
 export interface IndexForm {

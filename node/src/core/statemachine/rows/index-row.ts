@@ -3,7 +3,19 @@
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fromUtf8, isUtf8 } from '@shortlink/common/bytes.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
+import type { Namespace } from './keys.ts';
 import { expectVersion } from './wire-fields.ts';
+
+/** An entry in an older generation or a chunk can be stale, so readers check each entry against its source row. */
+export interface IndexSpec<Source> {
+  readonly namespace: Namespace;
+  /** Returns the key suffix and value of the source's entry; undefined if it has none. */
+  entryOf(source: Source): { readonly key: Uint8Array; readonly value: Uint8Array } | undefined;
+  tombstone(revision: Revision): Uint8Array;
+  /** True if the entry is rewritten on every change to the source row, even when its key stays the same. */
+  readonly isRewritten: boolean;
+}
 
 const formatVersion = 1;
 const live = 0;

@@ -3,7 +3,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, it } from 'vitest';
 import type { LinkResolution } from '../../../core/links/reads/resolution.ts';
 import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/base/reads.ts';
-import { LinkVersions } from '../link-versions.ts';
+import { LinkVersions } from '../../contract/link-versions.ts';
 import { ConfirmedResolver } from './confirmed-resolver.ts';
 import type { ShardReads } from './confirmed-resolver.ts';
 import { LinkCache } from './link-cache.ts';

@@ -6,7 +6,7 @@ import type { KvReader } from '../../../ports/kv-engine.ts';
 import type { ReadView } from '../../contract/engine-api.ts';
 import { expiryClockMs, firstGatewaySlot } from '../../contract/lease-board.ts';
 import type { LeaseBoard, SharedLease } from '../../contract/lease-board.ts';
-import type { LinkVersions } from '../link-versions.ts';
+import type { LinkVersions } from '../../contract/link-versions.ts';
 import { ShardStates } from './shard-states.ts';
 
 export interface LeasedLinkReaderOptions {

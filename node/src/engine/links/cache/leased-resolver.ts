@@ -7,7 +7,7 @@ import type { Clock } from '../../../ports/clock.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import { expiryClockMs, firstGatewaySlot } from '../../contract/lease-board.ts';
 import type { LeaseBoard } from '../../contract/lease-board.ts';
-import type { LinkVersions } from '../link-versions.ts';
+import type { LinkVersions } from '../../contract/link-versions.ts';
 import type { LinkCache } from './link-cache.ts';
 import type { LocalChunkReader } from './local-chunk-reader.ts';
 import { LocalLinkReader } from './local-link-reader.ts';

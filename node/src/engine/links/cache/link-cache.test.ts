@@ -2,7 +2,7 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
 import type { LinkResolution } from '../../../core/links/reads/resolution.ts';
-import { LinkVersions } from '../link-versions.ts';
+import { LinkVersions } from '../../contract/link-versions.ts';
 import { LinkCache } from './link-cache.ts';
 
 const shard = 1;

@@ -15,7 +15,7 @@ import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import { resolutionAt } from '../../../core/links/reads/resolution.ts';
 import type { LinkResolution } from '../../../core/links/reads/resolution.ts';
 import type { ReadView } from '../../contract/engine-api.ts';
-import type { LinkVersions } from '../link-versions.ts';
+import type { LinkVersions } from '../../contract/link-versions.ts';
 import { RecordRing } from './record-ring.ts';
 import { readResolution, writeResolution } from './resolution-codec.ts';
 

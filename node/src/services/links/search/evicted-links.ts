@@ -4,8 +4,8 @@
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { joinCode } from '@shortlink/common/links/domains.ts';
 import { isLive, liveStatuses } from '@shortlink/common/links/link-status.ts';
+import { codeProblem } from '../../../core/links/codes/link-code.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
-import { codeProblem } from '../../../core/statemachine/commands/base/field-problems.ts';
 import type { IndexedLink, LinkClicks, SearchIndex } from '../../../ports/search-index.ts';
 import type { ReadOptions } from '../../../ports/shards.ts';
 import { kindCounts } from '../../analytics/click-storage/click-series.ts';

@@ -13,7 +13,7 @@ import type { ChangedRow } from '../../../core/statemachine/reads/base/reads.ts'
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { recordIdOf, recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { readWithin } from '../../../ports/deadline.ts';
-import type { CodeRange, IndexUpdate, SearchIndex, ShardProgress } from '../../../ports/search-index.ts';
+import type { RoutingRange, IndexUpdate, SearchIndex, ShardProgress } from '../../../ports/search-index.ts';
 import { withFormerUrls } from '../../analytics/click-storage/former-urls.ts';
 import { withOriginalTimes } from './creation-order.ts';
 import { readLinks, readRemoved, withStatus } from './read-links.ts';
@@ -35,7 +35,7 @@ const [visitsKind] = recordSuffix('linkVisits', '');
 export class LinkFeed {
   readonly #dependencies: FeedDependencies;
   readonly #shard: ShardId;
-  readonly #codes: CodeRange;
+  readonly #codes: RoutingRange;
   /** Undefined until the first call of `applyChanges` has checked the stored progress. */
   #progress: ShardProgress | undefined;
   /** The log index up to which `hasAllAliases` has checked the changes since the last update. */

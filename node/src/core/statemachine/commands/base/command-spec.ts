@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import type { Draw } from '../../../links/codes/draw-codes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { PointRow } from '../../rows/keys.ts';
 import type { ApplyContext } from './apply-context.ts';
@@ -114,6 +113,15 @@ export interface ColdCheckSpec<Command> {
   hasGeneratedCode(command: Command): boolean;
   /** Returns the command with the cold lookup result for each of its `rows`, as of `chunkSetVersion`. */
   withColdRows(command: Command, coldRows: readonly ColdRow[], chunkSetVersion: number): Command;
+}
+
+/** A draw is a request to generate one code for a proposal. */
+export interface Draw {
+  readonly length: number;
+  readonly domain?: string | undefined;
+  /** No link will have the code, so it may be offensive. */
+  readonly isDeclined?: true;
+  code: string | undefined;
 }
 
 export interface CodesSpec<Command> {

@@ -1,18 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates fields that several commands share. Each function returns the reason why a field is invalid, or undefined.
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
-import { limits } from '@shortlink/common/limits.ts';
-import { isLinkCode } from '../../../links/codes/link-code.ts';
-
-export function codeProblem(code: string): string | undefined {
-  return isLinkCode(code) ? undefined : 'code is not a link code';
-}
-
-export function codeLengthProblem(codeLength: number): string | undefined {
-  const { generatedCodeMinLength: min, generatedCodeMaxLength: max } = limits;
-  if (Number.isInteger(codeLength) && codeLength >= min && codeLength <= max) return undefined;
-  return `codeLength must be ${min} to ${max}, got ${codeLength}`;
-}
 
 export function textProblem(field: string, text: string, maxBytes: number): string | undefined {
   return text.length > 0 && fitsUtf8(text, maxBytes) ? undefined : `${field} must be 1 to ${maxBytes} bytes`;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { equalBytes } from '@shortlink/common/bytes.ts';
-import type { IndexSpec } from '../../../links/rows/indexes.ts';
+import type { IndexSpec } from '../../rows/index-row.ts';
 import { putRow, removeRow } from './apply-context.ts';
 import type { ApplyContext } from './apply-context.ts';
 

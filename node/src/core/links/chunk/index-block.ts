@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
-import { codeCount, codeMaxDigits, writeCode } from '../../links/chunk/code-numbers.ts';
-import type { Block } from '../format/block.ts';
-import type { ChunkCodec } from '../format/chunk-codec.ts';
-import { chunkLimits } from '../format/chunk-limits.ts';
-import type { ChunkRow } from '../format/chunk-row.ts';
-import { readFrame } from '../format/frame.ts';
-import { decodeNumbers } from '../format/number-column.ts';
+import type { Block } from '../../chunk/format/block.ts';
+import type { ChunkCodec } from '../../chunk/format/chunk-codec.ts';
+import { chunkLimits } from '../../chunk/format/chunk-limits.ts';
+import type { ChunkRow } from '../../chunk/format/chunk-row.ts';
+import { readFrame } from '../../chunk/format/frame.ts';
+import { decodeNumbers } from '../../chunk/format/number-column.ts';
+import { codeCount, codeMaxDigits, writeCode } from './code-numbers.ts';
 import { indexKinds } from './index-block-layout.ts';
 import { indexCodeMaxBytes, joinIndexRow } from './index-row-parts.ts';
 

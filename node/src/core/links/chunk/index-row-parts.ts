@@ -3,8 +3,8 @@
 // version 1 (docs/spec/row-format.md). The keys of both indexes contain an eight-byte number. In the creator index, the
 // number follows the creator ID. In the expiry index, the number precedes the code.
 import { equalBytes, newBytes } from '@shortlink/common/bytes.ts';
+import type { ChunkRow } from '../../chunk/format/chunk-row.ts';
 import { getUint64, namespaces, setUint64 } from '../../statemachine/rows/keys.ts';
-import type { ChunkRow } from '../format/chunk-row.ts';
 
 export interface IndexRowParts {
   /** The length-prefixed creator. Empty in the expiry index. */

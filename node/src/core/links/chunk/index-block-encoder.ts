@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { equalBytes } from '@shortlink/common/bytes.ts';
-import { codeNumber, usualCodeLength } from '../../links/chunk/code-numbers.ts';
-import { blockEncodings } from '../format/block.ts';
-import type { ChunkRow } from '../format/chunk-row.ts';
-import { writeFrame } from '../format/frame.ts';
-import type { Compression } from '../format/frame.ts';
-import { encodeNumbers } from '../format/number-column.ts';
+import { blockEncodings } from '../../chunk/format/block.ts';
+import type { ChunkRow } from '../../chunk/format/chunk-row.ts';
+import { writeFrame } from '../../chunk/format/frame.ts';
+import type { Compression } from '../../chunk/format/frame.ts';
+import { encodeNumbers } from '../../chunk/format/number-column.ts';
+import { codeNumber, usualCodeLength } from './code-numbers.ts';
 import { indexKinds } from './index-block-layout.ts';
 import { splitIndexRow } from './index-row-parts.ts';
 import type { IndexRowParts } from './index-row-parts.ts';
