@@ -58,7 +58,7 @@ describe('alerts', () => {
     for (const name of names) {
       const page = readSource(`${runbooks}/${name}.md`);
       const titles = [...page.matchAll(/^#+ (.*)$/gm)].map(([, title]) => title);
-      expect(titles, name).toEqual([name, 'Meaning', 'Impact', 'Diagnosis', 'Mitigation']);
+      expect(titles, name).toEqual([name, 'Diagnosis', 'Mitigation']);
       expect(page, name).toMatch(/```sh\n(?:kubectl |sl[ _])/);
     }
   });

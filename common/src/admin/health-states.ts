@@ -103,7 +103,7 @@ export const healthStates = {
     affects: ['uploads'],
     alert: 'ShortLinkWorkStopped',
     meaning: 'Some links or other data cannot be read, because no intact copy of their chunk is available.',
-    todo: 'Start any nodes that are down, and [repair the chunk](../operations/restore.md#repair-a-chunk-from-a-backup).',
+    todo: 'Start any nodes that are down, and [repair the chunk](../operations/object-store.md#detect-and-repair-corruption).',
   },
   ObjectStoreFailing: {
     severity: 'warning',
