@@ -23,7 +23,7 @@ export const documentedDifferences = [
       /^(?:listWebhooks|getWebhook|getUserIntegrations)\(.*\) (?:webhooks\[\]\.)?(?:status|pauseReason): .*"(?:paused|restored)"/,
   },
   {
-    page: 'docs/reference/people.md',
+    page: 'docs/people.md',
     words: 'a restore each invalidate it',
     pattern: /^previewInvitation\(.*\) status:|\binvitation(?:ExpiresAt|Invalid):/,
   },

@@ -165,7 +165,7 @@ async function wrongVisit(world: World, url: string, link: Link, isDropped: bool
   return undefined;
 }
 
-/** The rules of an alias bypass its target (docs/reference/links.md#aliases). The caller checks for blocks. */
+/** The rules of an alias bypass its target (docs/links.md#aliases). The caller checks for blocks. */
 function mayRedirect({ links, nowMs }: World, link: Link, end: URL): boolean {
   const { rules = [], hasPassword } = link.fields;
   if (hasPassword) return false;
