@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { threadReports } from '../machine/thread-reports.ts';
 import type { ThreadReport } from './thread-probe.ts';
@@ -20,6 +20,20 @@ export class ThreadCounters {
     const probe = join(directory, 'thread-probe.mjs');
     writeFileSync(probe, stripTypeScriptTypes(readFileSync(join(import.meta.dirname, 'thread-probe.ts'), 'utf8')));
     this.env = { NODE_OPTIONS: `--import=${pathToFileURL(probe).href}`, BENCH_SAMPLES_HEAP: String(samplesHeap) };
+  }
+
+  /** The environment variables of a CLI command. Allocations depend on the version of Node.js, so it uses this one. */
+  get commandEnv(): Readonly<Record<string, string>> {
+    return { ...this.env, BENCH_IS_COMMAND: 'true', PATH: dirname(process.execPath) + delimiter + process.env['PATH'] };
+  }
+
+  /** Returns what a command has counted until it exited. */
+  ofCommand(pid: number): ThreadReport[] {
+    const folder = join(this.#directory, String(pid));
+    return readdirSync(folder).map((thread) => ({
+      ...(JSON.parse(readFileSync(join(folder, thread), 'utf8')) as ThreadReport),
+      thread: 'command',
+    }));
   }
 
   /** Returns what the threads of the given processes count while `work` runs. */

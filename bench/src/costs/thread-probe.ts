@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // `ThreadCounters` preloads this module into every thread of a node. On SIGUSR2, each thread writes what it has counted
-// since the previous signal to a file, and starts counting again.
+// since the previous signal to a file, and starts counting again. A command does so when it exits.
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
-import { Session } from 'node:inspector/promises';
-import type { HeapProfiler } from 'node:inspector/promises';
+import { Session } from 'node:inspector';
+import type { HeapProfiler } from 'node:inspector';
 import { join } from 'node:path';
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { BroadcastChannel, isMainThread, MessagePort, threadId, threadName } from 'node:worker_threads';
@@ -38,15 +38,15 @@ function addUp(node: HeapProfiler.SamplingHeapProfileNode, caller: string, sums:
   for (const child of node.children) addUp(child, isNamed ? functionName : caller, sums);
 }
 
-async function report(): Promise<void> {
+/** A session with the current thread responds synchronously, so this also works while the process exits. */
+function report(): void {
   const sums = new Map<string, number>();
-  if (session !== undefined && counts.sequence > 0)
-    addUp((await session.post('HeapProfiler.stopSampling')).profile.head, 'the event loop', sums);
+  session?.post('HeapProfiler.stopSampling', (_, { profile }) => addUp(profile.head, 'the event loop', sums));
   counts.sequence++;
   write(Object.fromEntries(sums));
   counts.messages = 0;
   counts.fullCollections = 0;
-  await session?.post('HeapProfiler.startSampling', sampling);
+  session?.post('HeapProfiler.startSampling', sampling);
 }
 
 /** Writes atomically, so that readers never see a partial file. */
@@ -71,14 +71,17 @@ new PerformanceObserver((list) => {
 }).observe({ type: 'gc' });
 
 session?.connect();
+// A node starts some threads only when they are first needed, which can be during a measurement.
+session?.post('HeapProfiler.startSampling', sampling);
 const channel = new BroadcastChannel('report the counts');
-channel.addEventListener('message', () => void report());
+channel.addEventListener('message', report);
 channel.unref();
 mkdirSync(directory, { recursive: true });
 write({});
 if (isMainThread) {
   process.on('SIGUSR2', () => {
     channel.postMessage(undefined);
-    void report();
+    report();
   });
 }
+if (process.env['BENCH_IS_COMMAND'] === 'true') process.on('exit', report);

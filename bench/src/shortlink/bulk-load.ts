@@ -29,8 +29,6 @@ export interface Loaded {
   readonly cpuSeconds: number;
   /** The highest resident memory of the command. */
   readonly peakBytes: number;
-  /** The command's standard error, which is also passed on to show the progress. */
-  readonly log: string;
 }
 
 /** With these flags, the command reads its input once instead of copying it to a temporary file. */
@@ -61,7 +59,6 @@ export async function bulkLoad({ into, csv, settings, env, build }: LoadPlan): P
     ...(JSON.parse(out) as Pick<Loaded, 'created' | 'shards' | 'chunkBytes'>),
     ...usage,
     seconds: (performance.now() - startMs) / 1000,
-    log,
   };
 }
 

@@ -67,9 +67,9 @@ export async function loadedStore({ directory, links, urlFor, settings, build }:
       env,
       build,
     });
-    writeFileSync(reportFile, JSON.stringify({ ...loaded, log: undefined }));
+    writeFileSync(reportFile, JSON.stringify(loaded));
   }
-  const report = JSON.parse(readFileSync(reportFile, 'utf8')) as Omit<Loaded, 'log'>;
+  const report = JSON.parse(readFileSync(reportFile, 'utf8')) as Loaded;
   assert(report.created === links, `${directory} has ${report.created} links instead of ${links}`);
   return { ...report, objects };
 }

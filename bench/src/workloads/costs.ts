@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the heap bytes and the messages between threads that each common operation costs. Unlike rates, counts barely
 // depend on the speed of the machine, so they can be compared with those in bench/costs.json. Bytes are counted with a
-// fixed number of clients. Messages are counted with one client, because their batching depends on timing.
+// fixed number of clients. Messages are counted with one client, because their batching depends on timing. The operation
+// of bulk work is one link.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,12 +11,15 @@ import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { costsOf, regressionsOf, sourcesOf } from '../costs/cost-table.ts';
 import type { CostTable, Counted, ThreadCosts } from '../costs/cost-table.ts';
 import { ThreadCounters } from '../costs/thread-counters.ts';
+import type { ThreadReport } from '../costs/thread-probe.ts';
 import { runFixedCount } from '../load/fixed-count.ts';
 import type { Session } from '../load/target.ts';
 import type { Processes } from '../machine/processes.ts';
+import { untilQuiet } from '../machine/until-quiet.ts';
 import { BrowserPool } from '../redirects/browser-pool.ts';
 import { renderTable } from '../report/text.ts';
 import { defaultBuild, releaseBuild } from '../shortlink/build.ts';
+import { bulkSteps } from '../shortlink/bulk-work.ts';
 import { untilCounted } from '../shortlink/click-counts.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { httpCreateTarget } from '../shortlink/request-targets.ts';
@@ -47,12 +51,15 @@ interface Scenario {
   readonly countsClicks?: boolean;
 }
 
+type Counts = Readonly<Record<'concurrent' | 'sequential' | 'idle', Counted>>;
+
 const recordFile = join(import.meta.dirname, '..', '..', 'costs.json');
 const seed = 86;
 const clients = 128;
 const sequentialShare = 0.05;
 const idleMs = 3000;
 const sourcesListed = 200;
+const bulkLinks = 50_000;
 const scenarios: readonly Scenario[] = [
   {
     name: 'create',
@@ -92,13 +99,17 @@ const scenarios: readonly Scenario[] = [
 ];
 
 export async function benchCosts(plan: CostsPlan, processes: Processes): Promise<CostsReport> {
-  const costs: Record<string, ThreadCosts> = {};
-  const sources: Record<string, Record<string, number>> = {};
+  const counted: [string, Counts][] = [];
   for (const scenario of scenarios.filter(({ name }) => plan.isSelected(name))) {
     plan.progress(scenario.name);
-    const { concurrent, sequential, idle } = await count(scenario, plan, processes);
-    costs[scenario.name] = costsOf(concurrent, sequential, idle);
-    sources[scenario.name] = Object.fromEntries(sourcesOf(concurrent).slice(0, sourcesListed));
+    counted.push([scenario.name, await count(scenario, plan, processes)]);
+  }
+  if (plan.isSelected('bulk work')) counted.push(...(await countBulkWork(plan, processes)));
+  const costs: Record<string, ThreadCosts> = {};
+  const sources: Record<string, Record<string, number>> = {};
+  for (const [name, { concurrent, sequential, idle }] of counted) {
+    costs[name] = costsOf(concurrent, sequential, idle);
+    sources[name] = Object.fromEntries(sourcesOf(concurrent).slice(0, sourcesListed));
   }
   const recorded = JSON.parse(readFileSync(recordFile, 'utf8')) as CostTable;
   if (plan.shouldRecord) writeFileSync(recordFile, `${JSON.stringify({ ...recorded, ...costs }, undefined, 2)}\n`);
@@ -112,22 +123,12 @@ async function count(
   { name, nodes, settings, operations, open, countsClicks = false }: Scenario,
   plan: BenchPlan,
   processes: Processes,
-): Promise<Readonly<Record<'concurrent' | 'sequential' | 'idle', Counted>>> {
-  const directory = join(plan.directory, name.replaceAll(' ', '-'));
-  const counters = new ThreadCounters(`${directory}-counts`, { samplesHeap: true });
-  const build = plan.release === undefined ? defaultBuild() : await releaseBuild(plan.release);
-  const { basePort } = plan;
-  const cluster = await startCluster(processes, { directory, nodes, basePort, settings, build, env: counters.env });
-  await putLeaderFirst(cluster);
+): Promise<Counts> {
+  const { cluster, measure } = await startCounted({ name, nodes, settings }, plan, processes);
   const session = await open(cluster);
   const run = async (total: number, concurrency: number): Promise<void> => {
     await runFixedCount(session.operate, total, concurrency);
     if (countsClicks) await untilCounted(cluster.nodes);
-  };
-  const measure = async (total: number, work: () => Promise<void>): Promise<Counted> => {
-    const startMs = performance.now();
-    const reports = await counters.during(cluster.pids(), work);
-    return { operations: total, reports, elapsedMs: performance.now() - startMs };
   };
   await run(operations, clients);
   const concurrent = await measure(operations, async () => run(operations, clients));
@@ -137,6 +138,51 @@ async function count(
   await session.close();
   await processes.stopAll();
   return { concurrent, sequential, idle };
+}
+
+async function countBulkWork(plan: BenchPlan, processes: Processes): Promise<[string, Counts][]> {
+  const setup = { name: 'bulk work', nodes: 1, settings: ['chunks.checkpointEveryMs=1h'] };
+  const { cluster, counters, measure } = await startCounted(setup, plan, processes);
+  const bulk = { node: cluster.node(0), directory: cluster.data, links: bulkLinks, env: counters.commandEnv };
+  const counted: [string, Counts][] = [];
+  for (const { name, run } of await bulkSteps(bulk)) {
+    plan.progress(name);
+    const ofCommand: ThreadReport[] = [];
+    const ofNode = await measure(bulkLinks, async () => {
+      const command = await run();
+      if (command !== undefined) ofCommand.push(...counters.ofCommand(command.pid));
+      await untilQuiet(cluster.pids());
+    });
+    const step = { ...ofNode, reports: [...ofNode.reports, ...ofCommand] };
+    counted.push([name, { concurrent: step, sequential: step, idle: await measure(0, async () => sleep(idleMs)) }]);
+  }
+  await processes.stopAll();
+  return counted;
+}
+
+interface CountedCluster {
+  readonly cluster: TestCluster;
+  readonly counters: ThreadCounters;
+  readonly measure: (operations: number, work: () => Promise<void>) => Promise<Counted>;
+}
+
+async function startCounted(
+  { name, nodes, settings }: Pick<Scenario, 'name' | 'nodes' | 'settings'>,
+  plan: BenchPlan,
+  processes: Processes,
+): Promise<CountedCluster> {
+  const directory = join(plan.directory, name.replaceAll(' ', '-'));
+  const counters = new ThreadCounters(`${directory}-counts`, { samplesHeap: true });
+  const build = plan.release === undefined ? defaultBuild() : await releaseBuild(plan.release);
+  const { basePort } = plan;
+  const cluster = await startCluster(processes, { directory, nodes, basePort, settings, build, env: counters.env });
+  await putLeaderFirst(cluster);
+  const measure = async (operations: number, work: () => Promise<void>): Promise<Counted> => {
+    const startMs = performance.now();
+    const reports = await counters.during(cluster.pids(), work);
+    return { operations, reports, elapsedMs: performance.now() - startMs };
+  };
+  return { cluster, counters, measure };
 }
 
 /** Creates links, and visits each of them `repeats` times before the next. */

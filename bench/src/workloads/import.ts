@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures `shortlink import` and `shortlink export`: rows per second, and the peak memory of the command.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createWriteStream } from 'node:fs';
-import { loadavg } from 'node:os';
+// Measures the time, CPU time and memory of bulk work. With `--release`, that release takes turns with the checkout.
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
 import { pathToFileURL } from 'node:url';
-import { assert } from '@shortlink/common/assert.ts';
+import { assert, defined } from '@shortlink/common/assert.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
+import { peakResidentBytesOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
+import { untilQuiet } from '../machine/until-quiet.ts';
+import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
+import { defaultBuild, releaseBuild } from '../shortlink/build.ts';
+import type { Build } from '../shortlink/build.ts';
 import { bulkLoad } from '../shortlink/bulk-load.ts';
+import { bulkSteps, variedCsv } from '../shortlink/bulk-work.ts';
+import type { FinishedCommand } from '../shortlink/bulk-work.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -22,63 +24,91 @@ interface ImportPlan extends BenchPlan {
   readonly settings: readonly string[];
 }
 
+interface Usage {
+  readonly step: string;
+  readonly seconds: number;
+  readonly nodeCpuSeconds: number;
+  readonly commandCpuSeconds: number;
+  /** The highest resident memory of any node since it started. */
+  readonly nodePeakBytes: number;
+  readonly commandPeakBytes: number;
+}
+
 /** Code that makes the command report its own peak resident size in KiB, and its CPU time in microseconds. */
 const peakProbe = `process.on('exit',()=>{const u=process.resourceUsage();console.error('peak',u.maxRSS,u.userCPUTime+u.systemCPUTime)})`;
-const probedEnv = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(peakProbe)}` };
+const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(peakProbe)}` };
 
-const head = ['command', 'rows/s', 'peak MB', 'seconds', 'client CPU s', 'node CPU s', 'load'];
+const head = ['step', 'links/s', 'node CPU s', 'CLI CPU s', 'CPU µs per link', 'node peak MB', 'CLI peak MB'];
 
 export async function benchImport(plan: ImportPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const rows = [
+  const parts = [
     ...(plan.isSelected('import --into') ? [await measureInto(plan)] : []),
-    ...(plan.isSelected('import and export') ? await measureCluster(plan, processes) : []),
+    ...(plan.isSelected('cluster') ? [await compareClusters(plan, processes)] : []),
   ];
-  return { text: `${plan.links} rows, ${plan.nodes} nodes\n${renderTable(head, rows)}` };
+  return { text: parts.join('\n\n') };
 }
 
-async function measureInto({ directory, settings, links, note }: ImportPlan): Promise<string[]> {
+async function measureInto({ directory, settings, links }: ImportPlan): Promise<string> {
   const into = pathToFileURL(join(directory, 'objects')).href;
-  const { created, chunkBytes, seconds, log } = await bulkLoad({ into, csv: csvOf(links), settings, env: probedEnv });
-  assert(created === links, `only ${created} of ${links} links were created`);
-  note(`import --into wrote ${(chunkBytes / links).toFixed(1)} bytes per link`);
-  return ['import --into', ...cellsOf(links, seconds, log, 0)];
+  const loaded = await bulkLoad({ into, csv: variedCsv(links), settings });
+  assert(loaded.created === links, `only ${loaded.created} of ${links} links were created`);
+  const figures = [links / loaded.seconds, loaded.cpuSeconds, loaded.peakBytes / 1e6, loaded.chunkBytes / links];
+  const row = ['import --into', ...figures.map((value) => value.toFixed(0))];
+  return renderTable([`${links} links`, 'links/s', 'CPU s', 'peak MB', 'bytes per link'], [row]);
 }
 
-async function measureCluster(plan: ImportPlan, processes: Processes): Promise<string[][]> {
-  const { directory, basePort, settings, nodes, links } = plan;
-  const cluster = await startCluster(processes, { directory: join(directory, 'shortlink'), nodes, basePort, settings });
-  const input = join(directory, 'links.csv');
-  await pipeline(csvOf(links), createWriteStream(input));
-  const nodeCpu = (): number => cpuSeconds(cluster.pids()) ?? Number.NaN;
-  const measure = async (expected: string, ...args: string[]): Promise<string[]> => {
-    plan.progress(`${args[0]} of ${links} links`);
-    const env = { ...probedEnv, SHORTLINK_LOGIN_FILE: '', SHORTLINK_API: cluster.node(0).api };
-    const [startMs, startCpu] = [performance.now(), nodeCpu()];
-    const child = spawn(cluster.node(0).program, args, { env });
-    const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+async function compareClusters(plan: ImportPlan, processes: Processes): Promise<string> {
+  const builds = [defaultBuild(), ...(plan.release === undefined ? [] : [await releaseBuild(plan.release)])];
+  const runs = builds.map((build) => async () => measureCluster(plan, build, processes));
+  const [ours = [], theirs] = await interleave(runs, plan.rounds);
+  const rows = defined(ours[0], 'a round').map(({ step }, i) => {
+    const usageIn = (round: readonly Usage[] | undefined): Usage => defined(round?.[i], 'the usage of a step');
+    const typical = (of: (usage: Usage) => number): number => median(ours.map((round) => of(usageIn(round))));
+    const ratios = theirs?.map((round, n) => totalCpu(usageIn(ours[n])) / totalCpu(usageIn(round)));
+    return [
+      step,
+      typical(({ seconds }) => plan.links / seconds).toFixed(0),
+      typical(({ nodeCpuSeconds }) => nodeCpuSeconds).toFixed(2),
+      typical(({ commandCpuSeconds }) => commandCpuSeconds).toFixed(2),
+      ((typical(totalCpu) * 1e6) / plan.links).toFixed(1),
+      typical(({ nodePeakBytes }) => nodePeakBytes / 1e6).toFixed(0),
+      typical(({ commandPeakBytes }) => commandPeakBytes / 1e6).toFixed(0),
+      ...(ratios === undefined ? [] : [median(ratios).toFixed(2)]),
+    ];
+  });
+  const columns = theirs === undefined ? head : [...head, `CPU ratio to ${plan.release}`];
+  return `${plan.links} links, ${plan.nodes} nodes\n${renderTable(columns, rows)}`;
+}
+
+const totalCpu = (usage: Usage): number => usage.nodeCpuSeconds + usage.commandCpuSeconds;
+
+/** The CPU time of a step includes the background work that it causes, such as compactions and uploads. */
+async function measureCluster(plan: ImportPlan, build: Build, processes: Processes): Promise<Usage[]> {
+  const { basePort, nodes, links } = plan;
+  const directory = join(plan.directory, 'shortlink');
+  // Earlier releases have no audit log by default.
+  const settings = [...(plan.release === undefined ? [] : ['events.keepDays=90']), ...plan.settings];
+  const cluster = await startCluster(processes, { directory, nodes, basePort, settings, build });
+  const pids = cluster.pids();
+  const nodeCpu = (): number => cpuSeconds(pids) ?? Number.NaN;
+  const usages: Usage[] = [];
+  for (const { name, run } of await bulkSteps({ node: cluster.node(0), directory, links, env })) {
+    plan.progress(`${name}, ${build.name}`);
+    const startCpu = nodeCpu();
+    const startMs = performance.now();
+    const command = await run();
     const seconds = (performance.now() - startMs) / 1000;
-    assert(`${out}${err}`.includes(expected), `${args[0]} did not report "${expected}": ${out.slice(-500)}${err}`);
-    return cellsOf(links, seconds, err, nodeCpu() - startCpu);
-  };
-  return [
-    ['import', ...(await measure(`${links} created`, 'import', input))],
-    ['export', ...(await measure(`exported ${links} links`, 'export', '--out', join(directory, 'links.ndjson')))],
-  ];
-}
-
-/** `log` contains the output of `peakProbe`. */
-function cellsOf(links: number, seconds: number, log: string, nodeCpu: number): string[] {
-  const peakMb = Math.max(...Array.from(log.matchAll(/peak (\d+)/g), ([, kib]) => (Number(kib) * 1024) / 1e6));
-  const cpu = Math.max(...Array.from(log.matchAll(/peak \d+ (\d+)/g), ([, micros]) => Number(micros) / 1e6));
-  const decimals = [seconds, cpu, nodeCpu, loadavg()[0] ?? 0].map((value) => value.toFixed(1));
-  return [(links / seconds).toFixed(0), peakMb.toFixed(0), ...decimals];
-}
-
-function* csvOf(links: number): Generator<string> {
-  yield 'Short URL,Long URL,Title,Tags,Created,Clicks\n';
-  for (let i = 0; i < links; i++) {
-    // Multiplying by an odd number modulo 2^32 scatters the codes and keeps them unique.
-    const code = (Math.imul(i, 0x9e37_79b1) >>> 0).toString(36);
-    yield `https://old.example/${code},https://example.com/articles/${i}?utm_source=mail,Article ${i},news,2024-03-25 10:00:00,${i % 500}\n`;
+    await untilQuiet(pids, 500);
+    const nodePeakBytes = Math.max(...pids.map(peakResidentBytesOf));
+    usages.push({ step: name, seconds, nodeCpuSeconds: nodeCpu() - startCpu, nodePeakBytes, ...usageOf(command) });
   }
+  await processes.stopAll();
+  rmSync(directory, { recursive: true });
+  return usages;
+}
+
+function usageOf(command: FinishedCommand | undefined): Pick<Usage, 'commandCpuSeconds' | 'commandPeakBytes'> {
+  if (command === undefined) return { commandCpuSeconds: 0, commandPeakBytes: 0 };
+  const [, kib, micros] = defined(/peak (\d+) (\d+)\n$/.exec(command.stderr) ?? undefined, "the probe's output");
+  return { commandCpuSeconds: Number(micros) / 1e6, commandPeakBytes: Number(kib) * 1024 };
 }
