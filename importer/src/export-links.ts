@@ -32,10 +32,13 @@ interface Writer {
 }
 
 /** A single tag with another separator in it needs a comma, or an import would split it. */
-const tagsCell = (tags: readonly string[] = []): string =>
-  tags.join(', ') + (/^[^,]*[|;][^,]*$/.test(tags.join(',')) ? ',' : '');
+function tagsCell(tags: readonly string[] = []): string {
+  const cell = tags.join(', ');
+  return !cell.includes(',') && /[|;]/.test(cell) ? `${cell},` : cell;
+}
 
 type Cell = string | number | boolean | undefined;
+/** `base` is the part of the link's short URL before its path. */
 type Columns = Readonly<Record<string, (link: ExportedLink, base: string | undefined) => Cell>>;
 
 /** Scripts depend on the positions of these columns, so never insert one. */
@@ -64,10 +67,9 @@ const fixedColumns: Columns = {
   confirm_visit: ({ confirmVisit }) => confirmVisit,
   url_template: ({ urlTemplate }) => urlTemplate,
   blocked: ({ blocked }) => blocked,
-  short_url: ({ code }, base) => base && `${base.replace(/\/+$/, '')}/${splitCode(code).path}`,
+  short_url: ({ code }, base) => base && `${base}${splitCode(code).path}`,
   redirect_status: ({ redirectStatus }) => redirectStatus,
-  [originalsHeading]: (link, base) =>
-    originalsCell(textHeadings.map((heading) => [heading, String(csvColumns[heading]?.(link, base) ?? '')])),
+  [originalsHeading]: (link, base) => originalsCell(textCells.map((cell) => String(cell(link, base) ?? ''))),
 };
 
 /** Every other attribute follows in the order of its tag, so a new one is always last. */
@@ -80,6 +82,7 @@ const csvColumns: Columns = {
   ),
 };
 const csvCells = Object.values(csvColumns);
+const textCells = textHeadings.flatMap((heading) => csvColumns[heading] ?? []);
 
 function cellOf(value: Cell | readonly unknown[]): Cell {
   if (typeof value !== 'object') return value;
@@ -96,6 +99,8 @@ function withLastVersion(link: ExportedLink): ExportedLink {
 
 const isRouted = ({ rules, forwardQuery, forwardPath, urlTemplate }: ExportedLink): boolean =>
   (rules ?? forwardQuery ?? forwardPath ?? urlTemplate) !== undefined;
+
+const lacksHash = (link: ExportedLink): boolean => link.hasPassword === true && link.passwordHash === undefined;
 
 function isRestricted(link: ExportedLink): boolean {
   const { disabled, hasPassword, expiresAt, removedAt, validFrom, maxVisits } = link;
@@ -156,19 +161,19 @@ export async function* exportLinks(
     const rows = omitExpired ? page : page.map(withLastVersion);
     const links = format === 'ndjson' ? page : rows.filter((link) => !isDead(link) || isReserved(link));
     const hosts = new Map(Object.entries(primaryHosts));
+    const defaultBase = shortUrlBase && `${shortUrlBase.replace(/\/+$/, '')}/`;
     const lines = links.map((link) => {
       const { domain } = splitCode(link.code);
-      return writer.line(link, domain === undefined ? shortUrlBase : `https://${hosts.get(domain) ?? domain}`);
+      return writer.line(link, domain === undefined ? defaultBase : `https://${hosts.get(domain) ?? domain}/`);
     });
-    const omitted = links.flatMap(({ code }, i) => (lines[i] === undefined ? [code] : []));
-    const locked = links.filter((link) => link.hasPassword === true && link.passwordHash === undefined);
-    const routed = links.filter((link, i) => lines[i] !== undefined && isRouted(link));
+    const omitted = links.filter((_, i) => lines[i] === undefined).map(({ code }) => code);
+    const isShlink = format === 'shlink-csv';
     yield {
       text: header + lines.join(''),
       links: links.length - omitted.length,
       omitted,
-      withoutHash: format === 'shlink-csv' ? 0 : locked.length,
-      simplified: format === 'shlink-csv' ? routed.length : 0,
+      withoutHash: isShlink ? 0 : links.filter(lacksHash).length,
+      simplified: isShlink ? links.filter((link, i) => lines[i] !== undefined && isRouted(link)).length : 0,
     };
     header = '';
   }

@@ -82,7 +82,7 @@ test('a whole serial number is a day', () => {
 });
 
 test('an export repeats only short numbers, which a spreadsheet may convert', () => {
-  expect(['007', '7'.repeat(65)].map((text) => originalsCell([['code', text]]))).toEqual(['{"code":"007"}', undefined]);
+  expect(['007', '7'.repeat(65)].map((text) => originalsCell([text]))).toEqual(['{"code":"007"}', undefined]);
 });
 
 test('a title that starts with # is not a comment', async () => {

@@ -6,6 +6,8 @@ import { escapeCharacter } from './control-characters.ts';
 const formulaStart = /(?<=^|[;\t\r\n])(?=['" ]*[=+\-@＝＋－＠])|^(?='*[\t\r\n])/g;
 /** A spreadsheet may drop these, and then find a formula behind them. */
 const controls = /[^\P{Cc}\t\r\n]/gu;
+/** Matches every text that must be escaped, guarded or quoted. One test is far cheaper than the replacements. */
+const special = /^['" ]*[=+\-@＝＋－＠]|[",;\p{Cc}]/u;
 
 /** Puts an apostrophe before text that a spreadsheet would evaluate, such as the code `-1`. */
 export function guardFormulas(text: string): string {
@@ -13,6 +15,7 @@ export function guardFormulas(text: string): string {
 }
 
 export function csvCell(text: string): string {
+  if (!special.test(text)) return text;
   const inert = guardFormulas(text.replaceAll(controls, escapeCharacter));
   return /[",;\t\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
 }

@@ -5,7 +5,7 @@ import { originalsCell, restoredCells } from './converted-text.ts';
 /** Returns the code from a current export, and from one that has only the short URL. */
 function codesOf(original: string, cell: string): readonly (string | undefined)[] {
   return [
-    restoredCells([cell, originalsCell([['code', original]]) ?? ''], ['code', 'original_text'])[0],
+    restoredCells([cell, originalsCell([original]) ?? ''], ['code', 'original_text'])[0],
     restoredCells([cell, `https://example.org/go/${original}`], ['code', 'short_url'])[0],
   ];
 }

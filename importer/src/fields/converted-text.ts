@@ -15,15 +15,19 @@ export const originalsHeading = 'original_text';
 export const textHeadings = ['code', ...publicAttributeNames.map(snakeCase), 'creator_id'];
 
 const convertibleMaxLength = 64;
-/** These two patterns only select the texts that an export repeats. */
-const monthName =
-  /^(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:t|tember)?|oct(?:ober)?|(?:nov|dec)(?:ember)?)$/i;
+/** These patterns only select the texts that an export repeats. A number or date has no word but a month, E, T, AM or PM. */
+const otherWord =
+  /(?<![a-z])(?!(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:t|tember)?|oct(?:ober)?|(?:nov|dec)(?:ember)?|e|t|[ap]m)(?![a-z]))[a-z]/i;
+const nonAsciiLetter = /[^\P{L}a-zA-Z]/u;
 const booleanName = /^(?:true|false|wahr|falsch|vrai|faux|verdadei?ro|vero|falso|waar|onwaar|nein)$/i;
 
-/** Returns the cell that repeats those of these texts that a spreadsheet may convert. */
-export function originalsCell(texts: readonly (readonly [heading: string, text: string])[]): string | undefined {
-  const convertible = texts.filter(([, text]) => isConvertible(text));
-  return convertible.length === 0 ? undefined : JSON.stringify(Object.fromEntries(convertible));
+/** Returns the cell that repeats those texts that a spreadsheet may convert. They are in the order of `textHeadings`. */
+export function originalsCell(texts: readonly string[]): string | undefined {
+  if (!texts.some(isConvertible)) return undefined;
+  const convertible = texts
+    .map((text, i) => [textHeadings[i], text] as const)
+    .filter(([, text]) => isConvertible(text));
+  return JSON.stringify(Object.fromEntries(convertible));
 }
 
 /** Returns the cells of an exported row as they were before a spreadsheet converted them. */
@@ -82,9 +86,9 @@ function codeIn(shortUrl: string, cell: string): string {
 }
 
 function isConvertible(text: string): boolean {
-  if (text.length > convertibleMaxLength) return false;
+  if (text === '' || text.length > convertibleMaxLength) return false;
   if (!/\d/.test(text)) return booleanName.test(text);
-  return wordsOf(text).every((word) => monthName.test(word) || /^(?:e|t|[ap]m)$/i.test(word));
+  return !otherWord.test(text) && !nonAsciiLetter.test(text);
 }
 
 function isBoolean(text: string): boolean {

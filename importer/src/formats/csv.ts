@@ -53,7 +53,9 @@ function rowAt(
 ): { row: TableRow; lines: number; isOpen?: boolean } {
   const { number: line = 0, text: first } = lines[index] ?? {};
   if (first === undefined) return { row: { line, cells: [], problem: tooLong(rowMaxLength) }, lines: 1 };
-  let [text, last, cells] = [first, index, cellsOf(first, separator, true)];
+  let text = first;
+  let last = index;
+  let cells = cellsOf(first, separator, true);
   for (let parses = 0; cells === 'open' && parses < multilineCellsMax && text.length <= rowMaxLength;) {
     const next = lines[++last]?.text;
     if (next === undefined) break;
@@ -102,12 +104,18 @@ export function guarded(text: string): string {
 }
 
 export function csvLine(values: readonly (string | number | boolean | null | undefined)[]): string {
-  return `${values.map((value) => csvCell(String(value ?? ''))).join(',')}\r\n`;
+  let line = '';
+  for (let i = 0; i < values.length; i++) {
+    const value = values[i] ?? '';
+    if (i > 0) line += ',';
+    if (value !== '') line += csvCell(String(value));
+  }
+  return `${line}\r\n`;
 }
 
 /** Removes the two ways of protecting text from a spreadsheet: `'=text` and `="007"`. */
 export function cellText(cell: string): string {
   const text = cell.trim();
   if (text.includes("'")) return text.replaceAll(formulaGuard, '');
-  return /^="[^"]*"$/.test(text) ? text.slice(2, -1) : text;
+  return text.startsWith('=') && /^="[^"]*"$/.test(text) ? text.slice(2, -1) : text;
 }
