@@ -44,13 +44,19 @@ if (wrong === undefined) {
 }
 
 /**
- * For `shortlink node`, loads only that command, because the other commands would stay in memory for as long as the
- * node runs.
+ * Loads only the command that runs, if the others would be costly: they would stay in memory for as long as a node runs,
+ * and loading them takes as long as exporting 20,000 links.
  */
 async function loadProgram(): Promise<Program> {
-  if (argv[0] !== 'node') return (await import('./commands.ts')).shortlink;
-  const { nodeCommand } = await import('./commands/cluster/node.ts');
-  return { ...programHeader, commands: [nodeCommand] };
+  if (argv[0] === 'node')
+    return { ...programHeader, commands: [(await import('./commands/cluster/node.ts')).nodeCommand] };
+  if (argv[0] !== 'import' && argv[0] !== 'export') return (await import('./commands.ts')).shortlink;
+  const { savedLoginFlags } = await import('./client/saved-login.ts');
+  const command =
+    argv[0] === 'import'
+      ? (await import('./commands/import-export/import.ts')).importCommand
+      : (await import('./commands/import-export/export.ts')).exportCommand;
+  return { ...programHeader, savedFlags: savedLoginFlags, commands: [command] };
 }
 
 /** See https://tc39.es/ecma262/#sec-promise.withResolvers */
