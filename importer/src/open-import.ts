@@ -2,7 +2,7 @@
 // Detects the format and columns of a file, and reads its links. Formats with one link per line are streamed.
 import { checkColumns, inferenceNotices } from './columns/infer-columns.ts';
 import type { InferredColumns } from './columns/infer-columns.ts';
-import { orderOf, parseDate } from './fields/dates.ts';
+import { isAmbiguousDate, orderOf } from './fields/dates.ts';
 import type { DateOrder } from './fields/dates.ts';
 import { statusNotices } from './fields/source-status.ts';
 import { TimeZone } from './fields/time-zone.ts';
@@ -20,6 +20,7 @@ import { chooseSeparator, findLayout, headRows, rowsOfTable, score } from './for
 import type { Layout, Reading } from './formats/table.ts';
 import { readSheets } from './formats/workbook.ts';
 import { checkTextSize } from './model/bounds.ts';
+import { flatMapped } from './model/flat-mapped.ts';
 import { normalizeHeading } from './model/headings.ts';
 import { advised } from './model/messages.ts';
 import type { Message } from './model/messages.ts';
@@ -124,12 +125,9 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
     let count = 0;
     for await (const batch of rows(counted(file, onRead))) {
       count += batch.length;
-      if (
-        context.dateOrder === undefined &&
-        batch.flatMap(datesOf).some((text) => parseDate(text, undefined) === 'ambiguous')
-      )
+      if (context.dateOrder === undefined && batch.some((row) => datesOf(row).some(isAmbiguousDate)))
         context.dateOrder = (await (scanned ??= scanDateOrder(rows(file)))) ?? product.dateOrder;
-      yield batch.flatMap((row) =>
+      yield flatMapped(batch, (row) =>
         linksWithFallback(withSubpaths(checkWildcards(translate?.(row, options, headings) ?? row)), context),
       );
     }
@@ -366,7 +364,7 @@ async function* readByLine(
   { read, end }: LineReader,
 ): AsyncGenerator<readonly SourceRow[]> {
   for await (const lines of readLines(chunks, maxLength))
-    yield lines.flatMap(({ number: line, text }) => {
+    yield flatMapped(lines, ({ number: line, text }): readonly SourceRow[] => {
       if (text === undefined) return [{ line, problem: tooLong(maxLength) }];
       return text.trim() === '' ? [] : read(text, line);
     });

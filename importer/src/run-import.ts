@@ -155,7 +155,8 @@ export async function runImport(
         onLink?.(result.code, row.link);
       tally(summary, row, result, options);
       summary.isStopped = result.status === 'conflict' && onConflict === 'fail';
-      reports.push(...reportOf(row, result, summary, options.wording));
+      const report = reportOf(row, result, summary, options.wording);
+      if (report !== undefined) reports.push(report);
     }
     await onBatch(reports, summary);
   };
@@ -355,13 +356,14 @@ function reportOf(
   result: ImportResult,
   { hosts }: ImportSummary,
   wording: Wording,
-): readonly RowReport[] {
+): RowReport | undefined {
   const { status, code, reason, leftBehind } = result;
   const { host, warnings = [] } = row.link !== undefined && isImported(status) ? row : {};
   if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
   const guesses = (row.link && row.guesses?.messages) ?? [];
   const own = row.link === undefined ? row.message : messageOf(result, row.link);
   const message = describe([own, status === 'exists' ? [] : warnings, guesses], wording);
+  if (message === '') return undefined;
   const marks = { ...(reason === 'editedHere' && { editedHere: true as const }), ...(leftBehind && { leftBehind }) };
-  return message === '' ? [] : [{ line: row.line, status, code: code ?? row.link?.code, message, ...marks }];
+  return { line: row.line, status, code: code ?? row.link?.code, message, ...marks };
 }

@@ -63,6 +63,11 @@ function mapColumns(names: readonly string[], chosen: Mapping, isCampaign: boole
   return mapping;
 }
 
+interface UsedColumn {
+  readonly field: Field;
+  readonly index: number;
+}
+
 /** A column that is not imported. */
 interface Unused {
   readonly index: number;
@@ -77,6 +82,8 @@ export interface Columns {
   readonly mapping: Mapping;
   /** Further columns of restricting fields, which are merged with the mapped column. */
   readonly fallbacks: readonly (readonly [field: Field, index: number])[];
+  /** The columns of `mapping`, followed by the `fallbacks`. */
+  readonly used: readonly UsedColumn[];
   /** The columns that hold passwords themselves, in which a word such as "no" is a password. */
   readonly secrets: readonly number[];
   readonly unused: readonly Unused[];
@@ -84,6 +91,7 @@ export interface Columns {
   readonly isCampaign: boolean;
   /** The UTM columns that only the kind of the table identifies. */
   readonly implied: Mapping;
+  readonly hasOwnerId: boolean;
 }
 
 const ownHeadings = [
@@ -105,12 +113,12 @@ export function columnsOf(headings: readonly string[], choices: Choices): Column
     !(field in chosen) && !Object.values(chosen).includes(index);
   const implied = Object.fromEntries(Object.entries(isCampaign ? impliedUtmColumns(names) : {}).filter(isOpen));
   const mapping = mapColumns(names, { ...(repeated !== -1 && { shortUrl: -1 }), ...implied, ...chosen }, isCampaign);
-  const used = new Set([...Object.values(mapping), repeated, headings.indexOf(originalsHeading)]);
+  const taken = new Set([...Object.values(mapping), repeated, headings.indexOf(originalsHeading)]);
   const isDecided = nameFields.some((field) => chosen[field] !== undefined);
   const hasName = nameFields.some((field) => mapping[field] !== undefined);
   const [fallbacks, unused]: [[Field, number][], Unused[]] = [[], []];
   for (const [index, name] of names.entries()) {
-    if (used.has(index)) continue;
+    if (taken.has(index)) continue;
     const isDetail = /(?:by|byid|url|reason)$/.test(name);
     const field = isDetail
       ? undefined
@@ -139,7 +147,12 @@ export function columnsOf(headings: readonly string[], choices: Choices): Column
   const secrets = [mapping.password, ...fallbacks.map(([field, i]) => (field === 'password' ? i : undefined))]
     .filter((index) => index !== undefined)
     .filter((index) => !isPasswordFlag(names[index] ?? ''));
-  return { headings, mapping, fallbacks, secrets, unused, isOwnExport, isCampaign, implied };
+  const used = [...(Object.entries(mapping) as [Field, number][]), ...fallbacks].map(([field, index]) => ({
+    field,
+    index,
+  }));
+  const hasOwnerId = /^\W*creator[\W_]*id/i.test(cellAt(headings, mapping.creatorId));
+  return { headings, mapping, fallbacks, used, secrets, unused, isOwnExport, isCampaign, implied, hasOwnerId };
 }
 
 /** Returns the indexes of the columns that restrict access. */
@@ -172,20 +185,21 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
     raw: { cells, mapping: columns.mapping },
     isExact: isOwnExport,
     impliedUtm: columns.implied,
-    hasOwnerId: /^\W*creator[\W_]*id/i.test(cellAt(headings, columns.mapping.creatorId)),
+    hasOwnerId: columns.hasOwnerId,
     sourceStatus: statusInOtherColumns(cells, headings, unused),
   };
 }
 
-function flagProblem(cells: readonly string[], { headings, mapping, fallbacks, secrets }: Columns): string | undefined {
-  const all = [...(Object.entries(mapping) as [Field, number][]), ...fallbacks];
-  const [, index] = all.find(([field, i]) => !secrets.includes(i) && isUnknownFlag(field, cellAt(cells, i))) ?? [];
+function flagProblem(cells: readonly string[], { headings, used, secrets }: Columns): string | undefined {
+  const index = used.find(
+    (one) => isUnknownFlag(one.field, cellAt(cells, one.index)) && !secrets.includes(one.index),
+  )?.index;
   if (index === undefined) return undefined;
   return `${excerpt(cellAt(cells, index))} in the column ${labelOf(headings, index)} is neither true nor false; write "true" or "false"`;
 }
 
-export function isUsed({ mapping, fallbacks }: Columns, index: number): boolean {
-  return Object.values(mapping).includes(index) || fallbacks.some(([, column]) => column === index);
+export function isUsed({ used }: Columns, index: number): boolean {
+  return used.some((column) => column.index === index);
 }
 
 /** This product's export has no formulas, and must keep a title that looks like an error. */
@@ -213,11 +227,10 @@ export function noPasswordNotice(headings: readonly string[], index: number, cel
 /** Of several columns for one field, the stricter flag or status applies. Dates, counts and hashes must be equal. */
 function fieldsOf(
   cells: readonly string[],
-  { headings, mapping, fallbacks, secrets }: Columns,
+  { headings, used, secrets }: Columns,
   notices: Notices,
 ): { readonly values: Partial<Record<Field, string>>; readonly conflict: Problem | undefined } {
   const values: Partial<Record<Field, string>> = {};
-  const sources: Partial<Record<Field, number>> = {};
   let conflict: Problem | undefined;
   const isPassword = (index: number, cell: string): boolean => {
     if (!secrets.includes(index)) return isSet(cell);
@@ -226,22 +239,21 @@ function fieldsOf(
     if (isAbsent) notices.add(noPasswordNotice(headings, index, cell));
     return !isAbsent;
   };
-  const merge = (field: Field, index = -1): void => {
+  for (const { field, index } of used) {
+    const cell = cellAt(cells, index);
+    if (cell === '' || (field === 'password' && !isPassword(index, cell))) continue;
     const earlier = values[field];
-    const cell = cells[index] ?? '';
-    if (cell === '' || (field === 'password' && !isPassword(index, cell))) return;
     if (field === 'status' || field === 'enabled') values[field] = stricterStatus(earlier ?? cell, cell);
-    else if (!isSet(earlier)) [values[field], sources[field]] = [cell, index];
+    else if (!isSet(earlier)) values[field] = cell;
     else if (isSet(cell) && cell !== earlier && !flagFields.has(field)) {
-      const both = [sources[field] ?? -1, index];
+      const source = used.find((one) => one.field === field && cells[one.index] === earlier);
+      const both = [source?.index ?? -1, index];
       const labels = both.map((i) => labelOf(headings, i)).join(' and ');
       conflict ??= withAnswers(
         `the columns ${labels} differ`,
         both.map((i) => ignoring(headings, i)),
       );
     }
-  };
-  for (const field of Object.keys(mapping) as Field[]) merge(field, mapping[field]);
-  for (const [field, index] of fallbacks) merge(field, index);
+  }
   return { values, conflict };
 }

@@ -26,6 +26,7 @@ export function readMarker(
   { code, shortUrl, customLink }: Mapping,
   repeated: readonly string[],
 ): MarkerReading | undefined {
+  if (!texts.some(isNullLiteral)) return undefined;
   const filled = [code, shortUrl, customLink].filter((index) => texts[index ?? -1]);
   const [index] = filled;
   if (index === undefined || !filled.every((i) => isNullLiteral(texts[i ?? -1] ?? ''))) return undefined;

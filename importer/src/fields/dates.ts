@@ -17,6 +17,11 @@ export function orderOf(text: string): DateOrder | undefined {
   return Number(second) > 12 ? 'mdy' : undefined;
 }
 
+/** Whether the text could be day/month or month/day. */
+export function isAmbiguousDate(text: string): boolean {
+  return numeric.test(text.trim()) && parseDate(text, undefined) === 'ambiguous';
+}
+
 /** Returns milliseconds since 1970, or undefined if the text is not a date. */
 export function parseDate(text: string, order: DateOrder | undefined): number | 'ambiguous' | undefined {
   if (text.length > 100) return undefined;

@@ -6,7 +6,7 @@ import { isOn, isSet } from '../model/cells.ts';
 import { isHeadingOf } from '../model/headings.ts';
 import type { Field } from '../model/headings.ts';
 
-const flagColumns = new Set<Field>([
+const flagColumns: ReadonlySet<Field> = new Set<Field>([
   ...booleanOptionNames,
   'disabled',
   'banned',

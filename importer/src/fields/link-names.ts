@@ -34,8 +34,11 @@ export function namesOf(
   const host =
     short?.host ??
     given?.host ??
-    (/^\d+$/.test(domain ?? '') ? `domain ${domain}` : isNull(domain) ? undefined : domain);
-  const listed = customLink?.split(/[\s,;|]+/) ?? [];
+    (isNull(domain) ? undefined : /^\d+$/.test(domain ?? '') ? `domain ${domain}` : domain);
+  const written = short ?? given;
+  const first = { code: main?.code, host, path: written?.path, scheme: written?.scheme };
+  if (customLink === undefined) return [first];
+  const listed = customLink.split(/[\s,;|]+/);
   for (const word of listed.filter((text) => isNull(text) && /^[a-z]+$/i.test(text)))
     warn(`the custom link ${excerpt(word)} was read as an empty cell, and was not kept as a code`);
   const custom = listed
@@ -45,9 +48,7 @@ export function namesOf(
       return { ...name, host: name.host ?? host, isCustom: true };
     });
   const others = custom.filter((one) => one.code !== main?.code || one.host !== host);
-  return main === undefined && others.length > 0
-    ? others
-    : [{ ...(short ?? given), code: main?.code, host }, ...others];
+  return main === undefined && others.length > 0 ? others : [first, ...others];
 }
 
 type Split = LinkName & { readonly code: string };

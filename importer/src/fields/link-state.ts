@@ -31,10 +31,12 @@ export type LinkState =
     };
 
 export function stateOf(fields: Fields): LinkState {
-  const [status, enabled] = [statusOf(fields.status), statusOf(fields.enabled)];
-  const is = (wanted: Status, ...flags: (string | undefined)[]): boolean =>
-    status === wanted || enabled === wanted || flags.some(isSet);
-  if (is('deleted', fields.deleted, fields.removedAt)) return { status: 'skipped', message: 'the link is deleted' };
+  const status = statusOf(fields.status);
+  const enabled = statusOf(fields.enabled);
+  const is = (wanted: Status, flag: string | undefined): boolean =>
+    status === wanted || enabled === wanted || isSet(flag);
+  if (is('deleted', fields.deleted) || isSet(fields.removedAt))
+    return { status: 'skipped', message: 'the link is deleted' };
   const { httpStatus = fields.redirectStatus ?? '' } = fields;
   if (isHttpStatus(httpStatus) && !/^30[12378]/.test(httpStatus))
     return { status: 'skipped', message: `the status ${httpStatus} is not a redirect` };

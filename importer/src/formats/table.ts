@@ -7,6 +7,7 @@ import { readMarker, repeatedMarkers } from '../columns/null-markers.ts';
 import { utmFields } from '../fields/campaigns.ts';
 import { guessedCells, originalsHeading, restoredCells } from '../fields/converted-text.ts';
 import {
+  cellAt,
   countOf,
   isAbsoluteUrl,
   isAddress,
@@ -17,6 +18,7 @@ import {
   isPath,
   startsWithHost,
 } from '../model/cells.ts';
+import { flatMapped } from '../model/flat-mapped.ts';
 import { advised } from '../model/messages.ts';
 import { excerpt, ImportError, withGuesses, withWarning } from '../model/source.ts';
 import type { Guesses, Notices, ReadOptions, Separator, SourceRow } from '../model/source.ts';
@@ -193,7 +195,7 @@ export function rowsOfTable(
     !(layout.isOwnExport && headings.includes('used_visits')) &&
     headings.join() !== 'Long URL,Short code,Domain,Title,Tags';
   const isBareList = headings.join() === '' && width === 1 && options.separator === undefined;
-  return rows.flatMap(({ line, cells: raw, problem, isUnterminated, hyperlinks }): SourceRow[] => {
+  return flatMapped(rows, ({ line, cells: raw, problem, isUnterminated, hyperlinks }): SourceRow[] => {
     if (line < firstLine) return [];
     const { texts, guesses } = textsOf(raw, layout, notices);
     if (problem !== undefined) return [{ line, problem }];
@@ -205,7 +207,7 @@ export function rowsOfTable(
       return texts.some(isAddress) ? [{ line, skipped: 'the line starts with #, so it is a comment' }] : [];
     }
     const cells = hasNulls ? texts.map((text, i) => valueOf(text, i, layout)) : texts;
-    if (cells.slice(width).some((cell) => cell !== ''))
+    if (cells.some((cell, i) => i >= width && cell !== ''))
       return [
         {
           line,
@@ -243,12 +245,10 @@ function textsOf(
 }
 
 /** A title or a tag can start with # too, but a code or a URL cannot. */
-function isComment(
-  [first = '', ...others]: readonly string[],
-  width: number,
-  mapping: Layout['mapping'] = {},
-): boolean {
+function isComment(cells: readonly string[], width: number, mapping: Layout['mapping'] = {}): boolean {
+  const first = cellAt(cells, 0);
   if (!first.startsWith('#') || isFormulaError(first)) return false;
+  const others = cells.slice(1);
   if ([mapping.code, mapping.shortUrl, mapping.url].includes(0)) return true;
   if (others.some((cell) => startsWithHost(cell) || isAbsoluteUrl(cell) || isPath(cell))) return false;
   return first.startsWith('# ') || others.length + 1 !== width || !others.some(Boolean);

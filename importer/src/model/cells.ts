@@ -14,7 +14,7 @@ const formulaError = new RegExp(String.raw`^(?:#[¡¿]?(?:${errorNames}) ?[!?]|#
 
 /** Matches what Excel, Google Sheets and LibreOffice show for a formula that failed. */
 export function isFormulaError(text: string): boolean {
-  return formulaError.test(text);
+  return (text.startsWith('#') || text.startsWith('Err:')) && formulaError.test(text);
 }
 
 export function isNull(text = ''): boolean {
@@ -23,7 +23,7 @@ export function isNull(text = ''): boolean {
 
 /** Matches what programs write for an absent value in a format that has no other way to say so. */
 export function isNullLiteral(text: string): boolean {
-  return /^(?:null|NULL|\(null\)|\\N|undefined|None|NaN|nan|#?N\/A)$/.test(text);
+  return text.length <= 'undefined'.length && /^(?:null|NULL|\(null\)|\\N|undefined|None|NaN|nan|#?N\/A)$/.test(text);
 }
 
 export function isAbsoluteUrl(text: string): boolean {

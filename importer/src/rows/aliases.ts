@@ -62,7 +62,8 @@ export class Aliases {
   hold(row: LinkRow, isOwnHost = false): boolean {
     if (row.link === undefined || this.#waiting.size >= waitingMax || this.#waitingLength > waitingMaxLength)
       return false;
-    const [code, named] = [codeOf(row.link), this.#namedBy(row.link, isOwnHost)];
+    const code = codeOf(row.link);
+    const named = this.#namedBy(row.link, isOwnHost);
     if (named === undefined && !this.#byCode.has(code ?? '')) return false;
     this.#waiting.set(row, named);
     this.#waitingLength += JSON.stringify(row.link).length;

@@ -2,13 +2,10 @@
 // Interprets the fields of a row as links. A value that is only informative never blocks a link; one that restricts
 // access does.
 import type { ImportedLink } from '@shortlink/client/api.gen.ts';
-import { mapBooleanOptions } from '@shortlink/client/boolean-options.gen.ts';
-import { mapPublicAttributes, publicAttributeNames, publicAttributes } from '@shortlink/client/link-attributes.gen.ts';
-import type {
-  ExportedAttributeName,
-  PublicAttributeName,
-  PublicAttributeValues,
-} from '@shortlink/client/link-attributes.gen.ts';
+import { booleanOptionNames } from '@shortlink/client/boolean-options.gen.ts';
+import type { BooleanOptionName } from '@shortlink/client/boolean-options.gen.ts';
+import { publicAttributeNames, publicAttributes } from '@shortlink/client/link-attributes.gen.ts';
+import type { ExportedAttributeName, PublicAttributeName } from '@shortlink/client/link-attributes.gen.ts';
 import { variantRules } from '../fields/ab-variants.ts';
 import { withCampaign, withPath } from '../fields/campaigns.ts';
 import { parseDate, precisionOf } from '../fields/dates.ts';
@@ -73,6 +70,9 @@ export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' 
 /** Collects what is wrong with a row. `warn` and `reject` return undefined, which stands in for the value. */
 interface Reading extends DestinationContext, Pick<RowContext, 'dateOrder' | 'zoneOf'> {}
 
+/** `linkOf` must name each of these, so that a new one cannot be dropped silently. */
+type OtherAttributeName = Exclude<ExportedAttributeName, PublicAttributeName | BooleanOptionName>;
+
 type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] | undefined };
 
 /** As in the console's form, an end date lasts until 23:59. */
@@ -87,7 +87,8 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   if (skipped !== undefined) return [{ line, status: 'skipped', message: skipped }];
   const state = stateOf(removalOf(fields) === undefined ? fields : {});
   if (state.status !== undefined) return [{ line, status: state.status, message: state.message }];
-  const [warnings, problems]: [Message[], Message[]] = [warning === undefined ? [] : [warning], []];
+  const warnings: Message[] = warning === undefined ? [] : [warning];
+  const problems: Message[] = [];
   const warn = (message: Message): undefined => void warnings.push(message);
   // Only this product's export restores a block, because only an administrator can remove one.
   const isBlocked = state.isBanned && isExact;
@@ -117,8 +118,10 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       return { line, status: 'invalid', message: `the code ${excerpt(code)} cannot contain "@"` };
     const mayStartWithHost =
       !isExact && host === undefined && path.includes('/') && (startsWithHost(path) || path.startsWith('go/'));
+    const own = withoutUndefined(link);
+    if (code !== undefined) own.code = code;
     // The total is counted once. In an update, the 0 clears the total that another name of the row has.
-    const clicks = name === counted ? link.clicks : link.clicks && 0;
+    if (name !== counted && own.clicks !== undefined) own.clicks = 0;
     return {
       line,
       host,
@@ -133,18 +136,21 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       // Each line of JSON has its own columns. The rules of a web server are exact too, but have none.
       isOwnExport: context.isOwnExport === true || (isExact && row.raw !== undefined) || 'removalReason' in fields,
       isFromProduct: context.isFromProduct,
-      link: withoutUndefined({ ...link, code, clicks }),
+      link: own,
     };
   });
 }
 
 /** A declared encoding is applied in one pass, as a pipe requires, so invalid bytes have become U+FFFD. */
 function checkCharacters(fields: Fields, { reject }: Reading): void {
-  const isDamaged = (text: string | undefined): boolean => text?.includes('\uFFFD') === true;
-  if ([fields.code, fields.shortUrl, fields.customLink].some(isDamaged))
+  if (isDamaged(fields.code) || isDamaged(fields.shortUrl) || isDamaged(fields.customLink))
     reject(advised('the code has a damaged character', 'encoding'));
   if (publicAttributeNames.some((name) => isDamaged(fields[name])))
     reject(advised('the title, tags or another text has a damaged character', 'encoding'));
+}
+
+function isDamaged(text: string | undefined): boolean {
+  return text?.includes('\uFFFD') === true;
 }
 
 function isPast(time: string | undefined): time is string {
@@ -183,8 +189,7 @@ function removalOf({ removedAt, removalReason: reason }: Fields): ImportedLink['
   return removedAt !== undefined && (reason === 'deleted' || reason === 'expired') ? reason : undefined;
 }
 
-/** The result's type requires every attribute, so that a new one cannot be dropped silently. */
-function linkOf(fields: Fields, reading: Reading): LinkFields & Record<ExportedAttributeName, unknown> {
+function linkOf(fields: Fields, reading: Reading): LinkFields {
   if (!reading.isExact) checkCharacters(fields, reading);
   const removalReason = removalOf(fields);
   const clicks = countIn(fields.clicks, (problem) => reading.warn(`the click total ${problem}, and was ignored`));
@@ -201,12 +206,12 @@ function linkOf(fields: Fields, reading: Reading): LinkFields & Record<ExportedA
     );
   const information = (text: string | undefined, name: string): string | undefined =>
     timeIn(text, reading, (problem) => reading.warn(about(`the ${name} was ignored:`, problem)));
-  return {
+  // A spread would make V8 add each later property separately, which takes several times as long.
+  const link: LinkFields & Record<OtherAttributeName, unknown> = {
     url:
       removalReason === undefined
         ? destinationOf(fields.url && withPath(fields.url, fields.appendedPath), reading)
         : undefined,
-    ...descriptionsOf(fields),
     creatorId: fields.creatorId,
     createdAt: information(fields.createdAt, 'creation date'),
     updatedAt: information(fields.updatedAt, 'modification date'),
@@ -225,23 +230,26 @@ function linkOf(fields: Fields, reading: Reading): LinkFields & Record<ExportedA
     removalReason,
     removedAt: removalReason && restriction(fields.removedAt, 'removal date'),
     history: listIn(fields.history, () => reading.warn('the field history was ignored: it is not a JSON array')),
-    ...mapBooleanOptions((name) => isSet(fields[name]) || undefined),
   };
+  addDescriptions(link, fields);
+  for (const name of booleanOptionNames) if (isSet(fields[name])) link[name] = true;
+  return link;
 }
 
-type Descriptions = { readonly [Name in PublicAttributeName]: PublicAttributeValues[Name] };
-
 const descriptionReaders = {
-  line: (cell: string | undefined) => cell?.replaceAll(/[^\P{Cc}\t]+/gu, ' '),
-  text: (cell: string | undefined) => cell,
+  line: (cell: string) => cell.replace(/[^\P{Cc}\t]+/gu, ' '),
+  text: (cell: string) => cell,
   labels: tagsOf,
 };
 
-function descriptionsOf(fields: Fields): Descriptions {
-  return mapPublicAttributes((name) => descriptionReaders[publicAttributes[name].kind](fields[name])) as Descriptions;
+function addDescriptions(link: Partial<Record<PublicAttributeName, unknown>>, fields: Fields): void {
+  for (const name of publicAttributeNames) {
+    const cell = fields[name];
+    if (cell !== undefined) link[name] = descriptionReaders[publicAttributes[name].kind](cell);
+  }
 }
 
-function withoutUndefined(fields: LinkFields): ImportedLink {
+function withoutUndefined(fields: LinkFields): { -readonly [Name in keyof ImportedLink]: ImportedLink[Name] } {
   const link: Record<string, unknown> = {};
   for (const name in fields) {
     const value = fields[name as keyof LinkFields];
@@ -322,8 +330,9 @@ function timeIn(
   const ms = parseDate(date, dateOrder);
   if (ms === 'ambiguous') return fail(advised(`${excerpt(text)} could be day/month or month/day`, 'dateOrder'));
   if (typeof ms !== 'number' || ms < 0) return fail({ text: `${excerpt(text)} is not a date from 1970 on` });
+  if (timeOfDayMs === undefined) return new Date(ms).toISOString();
   const precision = precisionOf(date);
-  if (timeOfDayMs === undefined || precision === 'instant') return new Date(ms).toISOString();
+  if (precision === 'instant') return new Date(ms).toISOString();
   const clockMs = precision === 'day' ? ms + timeOfDayMs : ms;
   const instantMs = zoneOf(precision)?.instantOf(clockMs) ?? clockMs;
   // Exports write 1970-01-01 and 9999-12-31 for "always" and "never", which must stay within the valid range.
