@@ -37,7 +37,7 @@ interface StorePlan {
   readonly build?: Build;
 }
 
-export interface LoadedStore extends Omit<Loaded, 'log'> {
+export interface LoadedStore extends Loaded {
   /** The directory of the objects, which must not be changed. */
   readonly objects: string;
 }

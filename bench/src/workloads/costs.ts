@@ -19,13 +19,13 @@ import { untilQuiet } from '../machine/until-quiet.ts';
 import { BrowserPool } from '../redirects/browser-pool.ts';
 import { renderTable } from '../report/text.ts';
 import { defaultBuild, releaseBuild } from '../shortlink/build.ts';
-import { bulkSteps } from '../shortlink/bulk-work.ts';
 import { untilCounted } from '../shortlink/click-counts.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { httpCreateTarget } from '../shortlink/request-targets.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { uploadOnce } from '../shortlink/uploads.ts';
+import { bulkSteps } from './bulk-work.ts';
 import { smallCaches } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 

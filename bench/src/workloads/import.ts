@@ -13,9 +13,9 @@ import { renderTable } from '../report/text.ts';
 import { defaultBuild, releaseBuild } from '../shortlink/build.ts';
 import type { Build } from '../shortlink/build.ts';
 import { bulkLoad } from '../shortlink/bulk-load.ts';
-import { bulkSteps, variedCsv } from '../shortlink/bulk-work.ts';
-import type { FinishedCommand } from '../shortlink/bulk-work.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
+import { bulkSteps, variedCsv } from './bulk-work.ts';
+import type { FinishedCommand } from './bulk-work.ts';
 import type { BenchPlan } from './plan.ts';
 
 interface ImportPlan extends BenchPlan {

@@ -10,8 +10,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { codeOf, zipfWord } from '../shortlink/numbered-links.ts';
 import { generatedUrls } from '../urls/generated-urls.ts';
-import { codeOf, zipfWord } from './numbered-links.ts';
 
 export interface BulkPlan {
   readonly node: TestNode;
