@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { runDownload } from '../../e2e/harness/download.ts';
 
 const run = promisify(execFile);
 const projectRoot = dirname(dirname(import.meta.dirname));
@@ -71,7 +72,7 @@ async function install(repository: string, id: string, path: string): Promise<vo
     await run('tar', ['-xf', archive, '-C', unfinished]);
     rmSync(archive);
     const quiet = ['--no-audit', '--no-fund', '--loglevel=error'];
-    await run('npm', ['ci', '--ignore-scripts', ...quiet], { cwd: unfinished, maxBuffer: maxOutputBytes });
+    await runDownload('npm', ['ci', '--ignore-scripts', ...quiet], { cwd: unfinished, maxBuffer: maxOutputBytes });
     renameSync(unfinished, path);
   } catch (error) {
     // If another process finished first, use its tree.

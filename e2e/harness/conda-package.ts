@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Installs pinned programs from conda-forge.
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { findOnPath } from './debian-package.ts';
+import { runDownload } from './download.ts';
 import { root } from './program.ts';
 
 /** Programs that tests fetch or build; `make clean` removes them. */
@@ -16,6 +15,6 @@ export async function condaProgram(name: string, version: string, program = name
   const prefix = join(programs, `${name}-${version}`);
   const path = join(prefix, 'bin', program);
   const create = ['create', '--yes', '--quiet', '--prefix', prefix, '--channel', 'conda-forge', `${name}=${version}`];
-  if (!existsSync(path)) await promisify(execFile)('micromamba', create, { timeout: 10 * 60_000 });
+  if (!existsSync(path)) await runDownload('micromamba', create, { timeout: 10 * 60_000 });
   return path;
 }

@@ -5,6 +5,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { runDownload } from './download.ts';
 import { root } from './program.ts';
 
 const run = promisify(execFile);
@@ -46,20 +47,20 @@ export async function unpackPackage(name: string): Promise<{ readonly folder: st
  * lists.
  */
 async function download(name: string, folder: string): Promise<void> {
-  const apt = async (...args: readonly string[]): Promise<string> =>
-    (await run('apt-get', ['--quiet', ...args], { cwd: folder, timeout: downloadTimeoutMs })).stdout;
-  const downloadWith = async (options: readonly string[]): Promise<void> => {
-    const plan = await apt(...options, '--simulate', '--no-install-recommends', 'install', name);
-    await apt(...options, 'download', ...new Set([name, ...(plan.match(/(?<=^Inst )\S+/gm) ?? [])]));
+  const place = { cwd: folder, timeout: downloadTimeoutMs };
+  const downloadArgs = async (options: readonly string[]): Promise<string[]> => {
+    const simulate = ['--quiet', ...options, '--simulate', '--no-install-recommends', 'install', name];
+    const { stdout } = await run('apt-get', simulate, place);
+    return ['--quiet', ...options, 'download', ...new Set([name, ...(stdout.match(/(?<=^Inst )\S+/gm) ?? [])])];
   };
   try {
-    await downloadWith([]);
+    await run('apt-get', await downloadArgs([]), place);
   } catch {
     for (const archive of globSync('*.deb', { cwd: folder })) rmSync(join(folder, archive));
     const own = ['-o', `Dir::State::Lists=${join(folder, 'lists')}`, '-o', `Dir::Cache=${join(folder, 'cache')}`];
     mkdirSync(join(folder, 'lists', 'partial'), { recursive: true });
     mkdirSync(join(folder, 'cache', 'archives', 'partial'), { recursive: true });
-    await apt(...own, 'update');
-    await downloadWith(own);
+    await runDownload('apt-get', ['--quiet', '--error-on=any', ...own, 'update'], place);
+    await runDownload('apt-get', await downloadArgs(own), place);
   }
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runDownload } from './download.ts';
 
 /** A file in an npm package. `integrity` is the tarball's hash, as npm reports it. */
 interface PackageFile {
@@ -13,7 +12,6 @@ interface PackageFile {
   readonly file: string;
 }
 
-const run = promisify(execFile);
 const downloadLimitMs = 600_000;
 const maxOutputBytes = 64 * 2 ** 20;
 
@@ -26,7 +24,7 @@ export async function fetchTarball(spec: PackageFile, directory: string): Promis
   if (existsSync(tarball) && (await integrityOf(tarball)) === spec.integrity) return tarball;
   mkdirSync(directory, { recursive: true });
   const args = ['pack', `${spec.name}@${spec.version}`, '--pack-destination', directory, '--ignore-scripts', '--json'];
-  await run('npm', args, { timeout: downloadLimitMs, maxBuffer: maxOutputBytes });
+  await runDownload('npm', args, { timeout: downloadLimitMs, maxBuffer: maxOutputBytes });
   const found = await integrityOf(tarball);
   if (found === spec.integrity) return tarball;
   rmSync(tarball, { force: true });

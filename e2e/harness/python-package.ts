@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { findOnPath } from './debian-package.ts';
+import { runDownload } from './download.ts';
 import { root } from './program.ts';
 
 /** A package from PyPI, which is installed under node_modules on first use. */
@@ -25,7 +24,7 @@ export class PythonPackage {
     const work = mkdtempSync(`${this.folder}-`);
     try {
       const args = ['-m', 'pip', 'install', '--quiet', '--target', work, ...this.#requirements];
-      await promisify(execFile)('python3', args, { timeout: 3 * 60_000 });
+      await runDownload('python3', args, { timeout: 3 * 60_000 });
       renameSync(work, this.folder);
       return undefined;
     } catch (error) {

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { json, startServer } from '../../operator/src/adapters/kube/testing/scripted-server.ts';
 import { programs } from '../harness/conda-package.ts';
+import { runDownload } from '../harness/download.ts';
 import { root } from '../harness/program.ts';
 
 const run = promisify(execFile);
@@ -25,7 +26,7 @@ async function findKrew(): Promise<string> {
   const krew = join(bin, 'krew');
   mkdirSync(bin, { recursive: true });
   const env = { ...process.env, GOBIN: bin, GOFLAGS: '' };
-  if (!existsSync(krew)) await run('go', ['install', `sigs.k8s.io/krew/cmd/krew@${krewVersion}`], { env });
+  if (!existsSync(krew)) await runDownload('go', ['install', `sigs.k8s.io/krew/cmd/krew@${krewVersion}`], { env });
   return krew;
 }
 

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Downloads third-party test suites and clients once, into a cache outside the project.
-import { execFile } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runDownload } from '../harness/download.ts';
 
 export type Download = { readonly folder: string } | { readonly why: string };
 
-type Run = (program: string, ...args: readonly string[]) => Promise<{ readonly stdout: string }>;
+type Run = (program: string, ...args: readonly string[]) => Promise<string>;
 
 const cache = process.env['REDIS_SUITES'] ?? join(homedir(), '.cache', 'shortlink', 'redis-suites');
 const timeout = 5 * 60_000;
@@ -21,7 +20,7 @@ export async function redisSource(): Promise<Download> {
     const isUbuntu = /^ID=ubuntu$/m.test(readFileSync('/etc/os-release', 'utf8'));
     const { vendor, release, component } = isUbuntu ? ubuntu : debian;
     const query = ['indextargets', '--no-release-info', '--format=$(REPO_URI)', `Release: ${release}`];
-    const [mirror = ''] = (await run('apt-get', ...query)).stdout.split('\n');
+    const [mirror = ''] = (await run('apt-get', ...query)).split('\n');
     if (mirror === '') throw new Error('apt has no Debian 12 or Ubuntu 24.04 repository');
     const keyring = `/usr/share/keyrings/${vendor}-archive-keyring.gpg`;
     writeFileSync(
@@ -84,7 +83,7 @@ async function download(name: string, fill: (run: Run, directory: string) => Pro
   mkdirSync(cache, { recursive: true });
   const work = mkdtempSync(`${directory}-`);
   try {
-    await fill(async (program, ...args) => promisify(execFile)(program, args, { cwd: work, timeout }), work);
+    await fill(async (program, ...args) => runDownload(program, args, { cwd: work, timeout }), work);
     renameSync(work, directory);
     return { folder: directory };
   } catch (error) {

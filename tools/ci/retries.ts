@@ -7,11 +7,10 @@ const pausesMs = [5000, 30_000];
  * Repeats a download that fails, and throws the error of the last attempt. Package managers exit with the same code for
  * a network failure as for any other, so every failure is repeated.
  */
-export async function withRetries(activity: string, attempt: () => Promise<void>): Promise<void> {
+export async function withRetries<T>(activity: string, attempt: () => Promise<T>): Promise<T> {
   for (const pauseMs of pausesMs) {
     try {
-      await attempt();
-      return;
+      return await attempt();
     } catch (error) {
       console.warn(`${activity} failed, and is repeated in ${pauseMs / 1000} s: ${String(error)}`);
       await new Promise((resolve) => {
@@ -19,5 +18,5 @@ export async function withRetries(activity: string, attempt: () => Promise<void>
       });
     }
   }
-  await attempt();
+  return attempt();
 }

@@ -22,7 +22,7 @@ test('every Vitest project belongs to a stage', () => {
 test('CI runs every static check and every unit test', () => {
   const namesOf = (stages: readonly { name: string }[]) => stages.map(({ name }) => name);
   const inCi = namesOf([...lintStages(), ...quickStages(), ...integrationStages()]);
-  expect(readSource('.ci/run').match(/(?<=^ *make )[\w-]+/gm)).toEqual(['test', 'lint', 'test-integration']);
+  expect(readSource('.ci/run').match(/(?<=^ *make )[\w-]+/gm)).toEqual(['binding', 'test', 'lint', 'test-integration']);
   expect(inCi).toEqual(expect.arrayContaining(namesOf(verifyStages())));
 });
 

@@ -192,6 +192,11 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     reason: 'the tests start the emulators, and must first install them unless a build stage already has',
   },
   {
+    from: 'e2e/harness/download.ts',
+    to: 'tools/ci/retries.ts',
+    reason: 'the tests repeat a failed download in the same way as the build stages',
+  },
+  {
     from: 'e2e/harness/s3-server.ts',
     to: 'tools/ci/s3-servers.ts',
     reason: 'the tests start the S3 servers, and must first compile them unless a build stage already has',

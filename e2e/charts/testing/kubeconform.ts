@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { programs } from '../../harness/conda-package.ts';
+import { runDownload } from '../../harness/download.ts';
 import type { Program } from '../../harness/helm.ts';
 import type { Json } from './chart.ts';
 
-const run = promisify(execFile);
 const buildLimitMs = 10 * 60_000;
 const version = 'v0.7.0';
 /** The OpenAPI document is taken from the sources of this Kubernetes version. */
@@ -26,13 +24,13 @@ export async function findKubeconform(): Promise<Kubeconform | Extract<Program, 
     if (!existsSync(path)) {
       mkdirSync(join(programs, 'bin'), { recursive: true });
       const env = { ...process.env, GOBIN: join(programs, 'bin'), GOFLAGS: '' };
-      await run('go', ['install', `github.com/yannh/kubeconform/cmd/kubeconform@${version}`], {
+      await runDownload('go', ['install', `github.com/yannh/kubeconform/cmd/kubeconform@${version}`], {
         env,
         timeout: buildLimitMs,
       });
     }
     const module = ['mod', 'download', '-json', `k8s.io/kubernetes@${kubernetesVersion}`];
-    const { stdout } = await run('go', module, { cwd: programs, timeout: buildLimitMs });
+    const stdout = await runDownload('go', module, { cwd: programs, timeout: buildLimitMs });
     const { Dir } = JSON.parse(stdout) as { readonly Dir: string };
     const text = readFileSync(join(Dir, 'api', 'openapi-spec', 'swagger.json'), 'utf8');
     return { path, ...(JSON.parse(text) as Pick<Kubeconform, 'definitions'>) };

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fetches the CustomResourceDefinitions of cert-manager and the Prometheus operator. Our charts and our operator create
 // custom resources that these CRDs define.
-import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { programs } from '../../harness/conda-package.ts';
+import { runDownload } from '../../harness/download.ts';
 import type { Json, Manifest } from './chart.ts';
 
-const run = promisify(execFile);
 const fetchLimitMs = 5 * 60_000;
 
 /** The paths of the CRD files, keyed by Go module and version. */
@@ -48,6 +46,6 @@ export async function thirdPartyCrds(
 export async function moduleDirectory(module: string): Promise<string> {
   mkdirSync(programs, { recursive: true });
   const options = { cwd: programs, timeout: fetchLimitMs };
-  const { stdout } = await run('go', ['mod', 'download', '-json', module], options);
+  const stdout = await runDownload('go', ['mod', 'download', '-json', module], options);
   return (JSON.parse(stdout) as { readonly Dir: string }).Dir;
 }

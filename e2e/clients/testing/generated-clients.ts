@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { installGoGenerator, installOpenApiGenerator, installPythonTools } from '../../../tools/ci/client-tools.ts';
 import { goEnvironment } from '../../../tools/ci/tool-cache.ts';
+import { runDownload } from '../../harness/download.ts';
 import { root } from '../../harness/program.ts';
 
 export interface Command {
@@ -39,6 +40,7 @@ export async function generateGo(cwd: string): Promise<Programs> {
   cpSync(join(import.meta.dirname, 'programs/edit.go'), join(cwd, 'edit/main.go'));
   mkdirSync(join(cwd, 'shortlink'));
   await run({ file: await installGoGenerator(), args: generatorArguments.go.split(' ') }, { cwd });
+  await runDownload('go', ['mod', 'download'], { cwd });
   // The generated package compiles faster without optimizations.
   const args = ['build', '-trimpath', '-gcflags=./...=-N -l -dwarf=false', '-ldflags=-s -w', '-o', 'bin/', './...'];
   await run({ file: 'go', args, env: goEnvironment }, { cwd });
@@ -70,7 +72,7 @@ export async function generateJava(cwd: string): Promise<Programs> {
   const generate = ['-Dlog.level=error', '-jar', generator, ...generatorArguments.java.split(' ')];
   await run({ file: 'java', args: generate, env }, { cwd });
   const resolve = ['-B', '-q', '-f', 'shortlink-client', 'dependency:build-classpath', '-Dmdep.outputFile=classpath'];
-  await run({ file: 'mvn', args: resolve, env }, { cwd });
+  await runDownload('mvn', resolve, { cwd, env: { ...process.env, ...env } });
   const classPath = [cwd, readFileSync(join(cwd, 'shortlink-client/classpath'), 'utf8')].join(delimiter);
   writeFileSync(join(cwd, 'sources'), globSync(['*.java', 'shortlink-client/src/main/**/*.java'], { cwd }).join('\n'));
   const compile = [
