@@ -63,7 +63,7 @@ const outputs: readonly Generated[] = [
   ...['ab-tests', 'domains', 'link-aliases', 'link-status', 'short-urls', 'url-template'].map((name) =>
     clientCopy(root, `links/${name}`),
   ),
-  clientCopy(root, 'people/user-ids'),
+  ...['owner-names', 'team-names', 'user-ids'].map((name) => clientCopy(root, `people/${name}`)),
   nodeOptionsFile(),
   crdSchemaFile(crd),
   crdTypesFile('ShortLinkCluster', crd),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { userPrefix } from '@shortlink/client/user-ids.gen.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { KubernetesBadge } from '../link/managed.tsx';
@@ -125,12 +126,12 @@ function KeyTables(): VNode {
               {table(
                 'Keys that were created for people',
                 keys.filter(({ holderId }) => holderId !== undefined),
-                { Person: (key) => <OwnerName id={`user:${key.holderId}`} />, 'Highest role': roleCell },
+                { Person: (key) => <OwnerName id={`${userPrefix}${key.holderId}`} />, 'Highest role': roleCell },
               )}
               {table(
                 'Personal keys',
                 keys.filter(({ userId }) => userId !== undefined),
-                { Person: (key) => <OwnerName id={`user:${key.userId}`} /> },
+                { Person: (key) => <OwnerName id={`${userPrefix}${key.userId}`} /> },
               )}
             </div>
           )

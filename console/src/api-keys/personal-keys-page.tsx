@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { parseOwner } from '@shortlink/client/owner-names.gen.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { ExpiryField } from '../link/expiry-field.tsx';
@@ -58,7 +60,8 @@ export function PersonalKeysPage({ user }: { readonly user: Api.Session }): VNod
                 rows={personalKeys}
                 columns={{
                   Name: nameCell,
-                  'Acts for': ({ creatorId }) => (creatorId.startsWith('team:') ? <OwnerName id={creatorId} /> : 'You'),
+                  'Acts for': ({ creatorId }) =>
+                    parseOwner(creatorId).kind === 'team' ? <OwnerName id={creatorId} /> : 'You',
                   ...usageColumns,
                   Actions: (key) => (
                     <Button variant="quiet" icon="trash" label={`Revoke ${key.name}`} onClick={() => revoke(key)} />
@@ -92,11 +95,8 @@ function CreateDialog({ params, onCreated, onClose }: CreateProps): VNode {
   const requestedExpiry = params.get('expiresAt') ?? '';
   const [name, setName] = useState(params.get('name') ?? '');
   const [expiry, setExpiry] = useState(Date.parse(requestedExpiry) > 0 ? toLocalInput(requestedExpiry) : '');
-  const requestedTeam = params
-    .get('team')
-    ?.trim()
-    .toLowerCase()
-    .replace(/^team:/, '');
+  const teamParam = params.get('team')?.trim().toLowerCase();
+  const requestedTeam = teamNameOf(teamParam) ?? teamParam;
   const [team, setTeam] = useState(requestedTeam);
   const teams = useQuery('teams', async (options) => api.listTeams({}, options)).data?.teams ?? [];
   // A requested team stays selected even for a non-member, so that the request fails instead of creating another kind of key.

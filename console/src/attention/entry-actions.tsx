@@ -3,13 +3,13 @@
 import type { Api } from '@shortlink/client';
 import { defaultDomain, splitCode } from '@shortlink/client/codes.ts';
 import { addAlias } from '@shortlink/client/link-aliases.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { isEditable } from '../link/editable.ts';
 import { ExpiryDialog } from '../link/expiry-dialog.tsx';
 import { setDisabled } from '../link/link-actions.ts';
 import { RestoreButton } from '../link/restore-button.tsx';
-import { teamNameOf } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { switchTo } from '../teams/own-owners.ts';

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes an audit event in plain words. Its IDs and the request itself appear only in its details.
 import type { Api } from '@shortlink/client';
+import { parseOwner } from '@shortlink/client/owner-names.gen.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import { Fragment } from 'preact';
 import type { VNode } from 'preact';
 import { ActorName, OwnerName } from '../owners/owner-name.tsx';
@@ -81,7 +83,7 @@ function Request({ event, outcome }: EventProps & { readonly outcome: string }):
   const entries = Object.entries(event.details ?? {}).filter(
     ([name, value]) => !impliedDetails.has(name) && (value !== object || name === 'role'),
   );
-  const team = /^team:(.+)/.exec(event.target ?? '')?.[1];
+  const team = teamNameOf(event.target);
   if (team !== undefined && team !== object) entries.unshift(['team', team]);
   return (
     <>
@@ -156,5 +158,5 @@ function Value({ name, value }: { readonly name: string; readonly value: unknown
 }
 
 function Party({ id }: { readonly id: string }): VNode {
-  return id.startsWith('team:') ? <OwnerName id={id} /> : <ActorName id={id} />;
+  return parseOwner(id).kind === 'team' ? <OwnerName id={id} /> : <ActorName id={id} />;
 }

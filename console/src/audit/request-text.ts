@@ -3,6 +3,7 @@
 import type { Api } from '@shortlink/client';
 import { routes } from '@shortlink/client/api-routes.gen.ts';
 import { percentDecoded } from '@shortlink/client/codes.ts';
+import { userPrefix } from '@shortlink/client/user-ids.gen.ts';
 import { capitalize } from '../text/format.ts';
 
 /** By operation or gRPC method. Each starts with a regular verb, and may end with a path parameter or a detail. */
@@ -106,7 +107,7 @@ export function requestText({ subject, outcome, target, details = {} }: Request)
     // The path of a failed request has placeholders instead of its parameters.
     ...(isOk && parameters),
     target: target?.replace(/^\w+:/, ''),
-    user: target ?? (isOk ? `user:${parameters['id']}` : undefined),
+    user: target ?? (isOk ? `${userPrefix}${parameters['id']}` : undefined),
   };
   const object = values[name];
   // A request that timed out or was abandoned may still have taken effect.

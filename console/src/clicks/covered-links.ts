@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
+import { useOwnerNames } from '../owners/owner-names.ts';
 import { session } from '../state/session.ts';
 
 /** Names the links that statistics cover, as in "the matching links of Team sales". Undefined stands for all owners. */

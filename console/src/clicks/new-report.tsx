@@ -2,9 +2,10 @@
 // The form that shares the statistics on the screen. The period and filters restrict nothing, and are part of the URL.
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import { reportUrl } from '@shortlink/client/shared-reports.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
+import { useOwnerNames } from '../owners/owner-names.ts';
 import { useDomains } from '../state/domains.ts';
 import { route } from '../state/route.ts';
 import { session } from '../state/session.ts';

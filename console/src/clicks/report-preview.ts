@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes what a shared report would show, for each owner that it could cover, beside what the sender's screen shows.
 import type { Api } from '@shortlink/client';
-import { teamNameOf } from '../owners/owner-names.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import { api } from '../state/api.ts';
 import { chosenIn, queryOf, utmFilters, visitFilters } from './filters.ts';
 import type { Chosen } from './filters.ts';

@@ -3,7 +3,7 @@
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import { allSharedReports } from '@shortlink/client/shared-reports.ts';
-import { teamNameOf } from '../owners/owner-names.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import { api, apiFor } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { t } from '../text/language.ts';
@@ -30,7 +30,7 @@ export function domainLabel(name: string): string {
 
 /** Readers do not learn the owner of a report, so only its title can name a team. */
 export function suggestedTitle(subject: Subject): string {
-  const team = isAllLinks(subject) ? teamNameOf(subject.creatorId ?? '') : undefined;
+  const team = isAllLinks(subject) ? teamNameOf(subject.creatorId) : undefined;
   return team === undefined ? '' : `Team “${team}”`;
 }
 

@@ -2,10 +2,11 @@
 // The search box and filters of the link list. Their state is in the route, so a view can be bookmarked.
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { OwnerFilterNotice } from '../owners/owner-filter-notice.tsx';
-import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
+import { useOwnerNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { canEdit } from '../state/session.ts';

@@ -2,6 +2,7 @@
 // One row of the link list. Tab stops at its checkbox, its link and its menu, and arrow keys reach the rest.
 import type { Api } from '@shortlink/client';
 import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { shortUrl } from '../addresses/short-url.ts';
@@ -14,7 +15,7 @@ import { Restrictions } from '../link/restrictions.tsx';
 import { targetProblem } from '../link/target-status.ts';
 import { utmValuesOf } from '../link/utm.ts';
 import { duplicateLink } from '../new-link/duplicate.ts';
-import { teamNameOf, useOwnerNames } from '../owners/owner-names.ts';
+import { useOwnerNames } from '../owners/owner-names.ts';
 import { QrDialog } from '../qr/qr-dialog.tsx';
 import { isDomainRemoved } from '../state/domains.ts';
 import { canEdit } from '../state/session.ts';

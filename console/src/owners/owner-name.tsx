@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { parseOwner } from '@shortlink/client/owner-names.gen.ts';
 import type { VNode } from 'preact';
 import { shortIdOf, useOwnerNames, userNames } from './owner-names.ts';
 
@@ -11,7 +12,7 @@ export function OwnerName({ id }: { readonly id: string }): VNode {
 export function ActorName({ id }: { readonly id: string }): VNode {
   const nameOf = useOwnerNames();
   // A key may be named like a team, but teams do not act.
-  if (!/^user:[0-9a-f]{24}$/.test(id)) return <bdi>{id}</bdi>;
+  if (parseOwner(id).kind !== 'user') return <bdi>{id}</bdi>;
   const name = nameOf(id);
   const hasNamesake = [...userNames.value].some(([otherId, other]) => other === name && otherId !== id);
   return (

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes with whom the user shares presets and the QR code design. The server enforces permissions.
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import { canEdit, session } from '../state/session.ts';
-import { teamNameOf } from './owner-names.ts';
 
 /** The team that the console acts for. */
 export function sharingTeam(): string | undefined {
-  return teamNameOf(session.value.user?.creatorId ?? '');
+  return teamNameOf(session.value.user?.creatorId);
 }
 
 export function canShare(): boolean {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { subjectName } from '../clicks/report-subject.ts';
 import { OwnerName } from '../owners/owner-name.tsx';
-import { teamNameOf } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Checkbox } from '../ui/checkbox.tsx';

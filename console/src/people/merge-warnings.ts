@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { userPrefix } from '@shortlink/client/user-ids.gen.ts';
 
 interface MergePreview {
   readonly user: Pick<Api.User, 'id'>;
@@ -18,7 +19,7 @@ export function mergeWarnings(
   if (domains.some(({ name, managed }) => managed && holdings?.domains.includes(name))) return warnings;
   return warnings.map((warning) =>
     warning
-      .replaceAll(`user:${user.id}`, 'the first entry')
+      .replaceAll(`${userPrefix}${user.id}`, 'the first entry')
       .replaceAll(/user:[\da-f]{24}/g, 'the other entry')
       .replaceAll(/ \([\da-f]{16}\)/g, ''),
   );

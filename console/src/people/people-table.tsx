@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { ownerIdOf } from '@shortlink/client/people.ts';
+import { userPrefix } from '@shortlink/client/user-ids.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { TransferAllDialog } from '../owners/transfer-all-dialog.tsx';
@@ -46,7 +47,7 @@ export function PeopleTable({ ownId, ...context }: TableProps): VNode {
   const wanted = search.trim().toLowerCase();
   const found = people.filter(
     ({ id, name, email, groups }) =>
-      [id, `user:${id}`].includes(wanted) || [name, email, ...groups].join('\n').toLowerCase().includes(wanted),
+      [id, `${userPrefix}${id}`].includes(wanted) || [name, email, ...groups].join('\n').toLowerCase().includes(wanted),
   );
   const teamsOf = (person: Api.User): readonly string[] =>
     context.teams.filter((team) => membersOf(team, [person]).includes(ownerIdOf(person))).map(({ name }) => name);

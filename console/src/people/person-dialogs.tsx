@@ -2,6 +2,7 @@
 // The dialogs that invite, change and offboard a person.
 import type { Api } from '@shortlink/client';
 import { describeHoldings, ownerIdOf, withdrawAccess } from '@shortlink/client/people.ts';
+import { userIdOf } from '@shortlink/client/user-ids.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleField } from '../api-keys/role-field.tsx';
@@ -30,7 +31,7 @@ export function InviteDialog({ teams, onInvited, onClose }: InviteProps): VNode 
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const [offer, setOffer] = useState<Api.Holdings>();
   const [adopt, setAdopt] = useState(false);
-  const isOfPredecessor = offer?.creatorIds[0]?.startsWith('user:') === true;
+  const isOfPredecessor = userIdOf(offer?.creatorIds[0]) !== undefined;
   const run = async (): Promise<void> => {
     const adoptable = offer === undefined ? (await api.getAdoptable({ email })).adoptable : undefined;
     if (adoptable !== undefined) return setOffer(adoptable);

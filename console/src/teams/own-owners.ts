@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { teamPrefix } from '@shortlink/client/team-names.gen.ts';
 import { jobs } from '../jobs/jobs.ts';
 import { api } from '../state/api.ts';
 import { setParam } from '../state/route.ts';
@@ -20,7 +21,7 @@ const allLinksChoice: OwnOwner = { team: undefined, label: 'All links', creatorI
 /** Returns the owners that the user can act for: themselves, and then their teams. */
 export async function loadOwnOwners(options: { signal: AbortSignal }): Promise<readonly OwnOwner[]> {
   const list = await api.listTeams({}, options);
-  const teams = selectableTeams(list).map((team) => ({ team, label: team, creatorId: `team:${team}` }));
+  const teams = selectableTeams(list).map((team) => ({ team, label: team, creatorId: `${teamPrefix}${team}` }));
   return [{ team: undefined, label: 'Personal', creatorId: list.memberId }, ...teams];
 }
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { mayNamePerson } from '@shortlink/client/owner-names.gen.ts';
+import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
-import { teamNameOf } from '../owners/owner-names.ts';
 import { useOwners } from '../owners/use-owners.ts';
 import { useTypedOwners } from '../owners/use-typed-owners.ts';
 import { api, hasStatus } from '../state/api.ts';
@@ -20,7 +21,6 @@ const linesOf = (text: string): string[] =>
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '');
-const isPerson = (creatorId: string): boolean => creatorId.startsWith('user:') || creatorId.includes('@');
 
 /** Creates a team, or edits `team`. */
 export function TeamDialog({
@@ -33,8 +33,8 @@ export function TeamDialog({
   const { groups: oldGroups = [], members = [], revision: ifRevision = 0 } = team ?? {};
   const [name, setName] = useState(team?.name ?? '');
   const [groups, setGroups] = useState(oldGroups.join('\n'));
-  const [people, setPeople] = useState<readonly string[]>(members.filter(isPerson));
-  const [keys, setKeys] = useState(members.filter((member) => !isPerson(member)).join('\n'));
+  const [people, setPeople] = useState<readonly string[]>(members.filter(mayNamePerson));
+  const [keys, setKeys] = useState(members.filter((member) => !mayNamePerson(member)).join('\n'));
   /** The name for which the server has asked for confirmation. */
   const [usedName, setUsedName] = useState<string>();
   const adopt = usedName === name;
@@ -92,7 +92,7 @@ interface PeopleProps {
 
 function People({ people, onChange }: PeopleProps): VNode {
   const owners = useOwners();
-  const others = owners.filter(({ value }) => isPerson(value) && !people.includes(value));
+  const others = owners.filter(({ value }) => mayNamePerson(value) && !people.includes(value));
   return (
     <>
       {others.length > 0 && (

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { allPeople, ownerIdOf } from '@shortlink/client/people.ts';
+import { teamPrefix } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { hasAccess } from '../owners/has-access.ts';
@@ -122,11 +123,11 @@ function Badges({
 function DeleteDialog({ name, onClose }: { readonly name: string; readonly onClose: () => void }): VNode {
   const run = async (): Promise<void> => api.deleteTeam({ name });
   const [isTransferring, setTransferring] = useState(false);
-  if (isTransferring) return <TransferAllDialog from={`team:${name}`} onClose={() => setTransferring(false)} />;
+  if (isTransferring) return <TransferAllDialog from={`${teamPrefix}${name}`} onClose={() => setTransferring(false)} />;
   return (
     <Dialog title={`Delete ${name}?`} action={{ label: 'Delete', isDangerous: true, run }} onClose={onClose}>
       <p class="muted">Its links keep working, but its members can no longer act for it.</p>
-      <TransferOffer from={`team:${name}`} onAccept={() => setTransferring(true)} />
+      <TransferOffer from={`${teamPrefix}${name}`} onAccept={() => setTransferring(true)} />
     </Dialog>
   );
 }
