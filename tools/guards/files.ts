@@ -26,12 +26,16 @@ export function testFiles(): string[] {
     .toSorted();
 }
 
-/** Returns a function that reads files as of a commit. A file that did not exist is empty. */
+/** Returns a function that reads files as of a commit, and follows renames. A file that did not exist is empty. */
 export function readerAt(commit: string): (file: string) => string {
   const git = (...args: string[]): string => execFileSync('git', args, { cwd: root, encoding: 'utf8' });
   const existing = new Set(git('ls-tree', '-r', '--name-only', commit).split('\n'));
   const changed = new Set(git('diff', '--name-only', commit).split('\n'));
+  const renames = git('diff', '--name-status', '--find-renames', '-l0', '--diff-filter=R', commit);
+  const formerNames = new Map([...renames.matchAll(/\t(.+)\t(.+)/g)].map(([, former, current]) => [current, former]));
   return (file) => {
+    const former = formerNames.get(file);
+    if (former !== undefined) return git('show', `${commit}:${former}`);
     if (!existing.has(file)) return '';
     return changed.has(file) ? git('show', `${commit}:${file}`) : readSource(file);
   };
