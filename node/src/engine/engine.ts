@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// The engine runs all Raft groups of a node. Read `host/router.ts` next for a request, and `host/turn.ts` for the loop.
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { minimumLevel } from '@shortlink/common/levels.ts';

@@ -3,6 +3,7 @@
 // cluster manifest contains the cluster map, a shard manifest lists a shard's chunks, and a checkpoint manifest lists
 // the objects that hold its hot rows. A backup manifest combines all three. The documents are derived from the Raft
 // groups' state, which remains authoritative while the cluster runs.
+// Read `checkpoint-plan.ts` next for what a checkpoint writes, and `thin-manifests.ts` for which ones are kept.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ClusterId, Revision, ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap, ClusterPolicy } from '../cluster/cluster-map.ts';

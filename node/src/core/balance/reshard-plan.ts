@@ -2,6 +2,7 @@
 // Decides which shards to split or merge automatically. The thresholds are far apart, so that splits and merges never
 // alternate. A merged shard has at most a quarter of the size and load that would trigger a split. New shards must also
 // be quiet for `mergeAfterMs` before they can merge.
+// Read `load-meter.ts` and `load-history.ts` next for the measurements.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { sizeText } from '@shortlink/common/text/size-text.ts';
 import { acceptsData } from '../cluster/cluster-map.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// A chunk is an immutable file of sorted rows. Read `blocks/block-encoder.ts` next, and then `chunk-reader.ts`.
 import { assert, defined, InvariantError } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import { encodeChunkModel } from '../links/chunk/chunk-model.ts';

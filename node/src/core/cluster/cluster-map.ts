@@ -2,6 +2,7 @@
 // Defines the cluster map, which records the nodes, the key range and replicas of each shard, and the cluster policy.
 // The meta group replicates the map and changes it only through `MetaCommand`s. Each change increments the map's epoch.
 // Every node caches the newest map that it has seen, and routes requests with `shardOf`.
+// Read `apply-meta.ts` next for how the map changes, and `membership-plan.ts` for how replicas follow it.
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ClusterId, NodeId, ReplicaId, ShardId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';

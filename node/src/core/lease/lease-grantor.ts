@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// Read leases let replicas serve reads without a quorum. This is the leader's side; read `lease-holder.ts` next.
 import type { ReplicaId } from '@shortlink/common/ids.ts';
 import type { LeaseRequest } from './lease-message.ts';
 import { leaseLengthMs } from './lease-times.ts';

@@ -4,6 +4,7 @@
 // (deleted from RocksDB). Retirement requires matching digests from a quorum, a verified read-back of the upload, and
 // enough copies (CL-I4). Each step is a log entry, so a new leader can resume at any point. The rules below ignore late
 // and duplicate entries. See docs/spec/chunk-lifecycle.md.
+// Read `plan-generations.ts` next for which step a leader proposes.
 import type { ReplicaId } from '@shortlink/common/ids.ts';
 import type { Exported, GenerationEvent, Place } from './generation-events.ts';
 import type { ChunkObject, GenerationRecord, GenerationState } from './types.ts';

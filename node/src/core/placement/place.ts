@@ -3,6 +3,7 @@
 // ranked by the shortest distance from one of those points forward to one of its virtual nodes. The best node of every
 // zone is chosen before the second best of any zone, which spreads copies across zones. Adding a node moves at most one
 // copy of each chunk, and only to the new node (P-I2).
+// Read `ring.ts` next.
 import { defined } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { overlap } from './failure-domains.ts';

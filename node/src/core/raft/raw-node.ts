@@ -3,6 +3,7 @@
 // implementation is a deterministic state machine with no clock, promises or I/O. The host calls `tick` to advance time
 // and `step` to deliver messages, then calls `ready` to collect the entries to persist, the messages to send and the
 // committed entries to apply. Message handlers are grouped by role in leader/, follower/ and candidate/.
+// Read `tick.ts` and `step.ts` next.
 
 import { assert } from '@shortlink/common/assert.ts';
 import type { ReplicaId } from '@shortlink/common/ids.ts';

@@ -3,6 +3,7 @@
 // connection breaks or is congested. Each packet therefore carries the byte offset of its items, and a gap ends the
 // session. A session is identified by a pair of IDs, one chosen by each node. Each ID is used for only one session, so
 // packets from an earlier session are never accepted. See docs/spec/node-channel.md.
+// Read `session.ts` next.
 import { assert } from '@shortlink/common/assert.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';

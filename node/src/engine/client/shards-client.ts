@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// The way from a service to the shards. Read `local-reads.ts` next for reads, and `../host/router.ts` for writes.
 import { concatBytes, fromUtf8 } from '@shortlink/common/bytes.ts';
 import type { ErrorReason } from '@shortlink/common/error-reasons.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';

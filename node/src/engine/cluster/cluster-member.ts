@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// Keeps a node in its cluster. Read `formation.ts` next for how it joins, and then `membership-driver.ts`.
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { minimumLevel } from '@shortlink/common/levels.ts';

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+// Moves old rows to chunks, and maintains them. Read `upload/generation-driver.ts` next, and then
+// `merge/merge-driver.ts`. Reads of chunks start at `read/cold-service.ts`.
 import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
 import { defaultCheckpointAges } from '../../core/backup/checkpoint-plan.ts';
 import type { CheckpointAges } from '../../core/backup/checkpoint-plan.ts';

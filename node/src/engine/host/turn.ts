@@ -7,6 +7,7 @@
 // Sometimes no other node is waiting for the fsync, for example when a leader persists only its own entries. The turn
 // then applies committed entries before the fsync, so that the clients of those entries do not wait for other clients'
 // writes (ADR 0026).
+// Read `replica.ts` next for one group, and `../machines/shard-machine.ts` for how its entries are applied.
 import type { Replica } from './replica.ts';
 import type { TurnWork } from './turn-work.ts';
 

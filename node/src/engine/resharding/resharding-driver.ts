@@ -5,6 +5,7 @@
 // through their own logs. When few changes remain, the sources close, the rest is copied, and one meta group entry
 // completes the switch. All progress is stored in the shards, so a new leader resumes where the previous one stopped,
 // and two concurrent drivers are harmless. See docs/spec/splits.md.
+// Read `filler.ts` next for the copy through the logs, and `chunk-division.ts` for the chunks.
 import type { Clock } from '@shortlink/common/clock.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { minimumLevel } from '@shortlink/common/levels.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// All replicas of a node share one RocksDB. Read `engine-keys.ts` next for its layout, and then `directory.ts`.
 import { assert, defined } from '@shortlink/common/assert.ts';
 import type {
   Compacted,

@@ -4,6 +4,7 @@
 // A write is validated, turned into a command with an idempotency fingerprint, and proposed to the shard that owns its
 // code. Concurrent creates are combined into few proposals. A read goes to the owning shard, and a listing merges the
 // results of all shards.
+// Read `write/create-many.ts` next for a create, and `visit/find-link.ts` for a visit.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';

@@ -2,6 +2,7 @@
 // The registry of all state machine commands. Each command is defined by a `CommandSpec`, which provides its encoding,
 // validation, routing and effect. To add one, define its spec in its own file and list it here. The `Command` type is
 // derived from this table, so an incomplete spec is a compile error.
+// Read `base/command-spec.ts` next, `kv/kv-put.ts` for a simple command, and `../apply.ts` for how commands are run.
 import { assert } from '@shortlink/common/assert.ts';
 import { appendClicks, appendClicksOnce } from '../../links/clicks/commands/append-clicks.ts';
 import { dropClicks } from '../../links/clicks/commands/drop-clicks.ts';
