@@ -21,8 +21,6 @@ import {
 
 const tiers: Readonly<Record<string, () => Stage[]>> = {
   lint: lintStages,
-  // Scripts written for release 0.5 can name this tier.
-  static: () => verifyStages().filter(({ report }) => report === 'check'),
   verify: verifyStages,
   changed: () => changedStages(process.env['SINCE'] ?? 'HEAD'),
   quick: quickStages,
@@ -40,14 +38,12 @@ mkdirSync('.reports', { recursive: true });
 const { values, positionals } = parseArgs({ options: { resume: { type: 'boolean' } }, allowPositionals: true });
 const [tier = '', prefix = ''] = positionals;
 const all = tiers[tier]?.() ?? rejectArgument(`tier "${tier}"`, Object.keys(tiers));
-// `make test STAGE=…` also selects the static checks, as it did in release 0.5.
-const selectable = tier === 'quick' && prefix !== '' ? [...all, ...lintStages()] : all;
 const maySkip = process.env['CI'] === 'true' ? isAllowedSkip : undefined;
-const stages = selectable.filter(({ name }) => name.startsWith(prefix)).map((stage) => ({ ...stage, maySkip }));
+const stages = all.filter(({ name }) => name.startsWith(prefix)).map((stage) => ({ ...stage, maySkip }));
 if (stages.length === 0)
   rejectArgument(
     `stage "${prefix}"`,
-    selectable.map(({ name }) => name),
+    all.map(({ name }) => name),
   );
 
 exitOnSignal();
