@@ -242,6 +242,8 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     step: '`backup create` and `cluster keep-history` wait for their backup',
     interfaces: [
       'commands > shortlink > backup create > --wait > default changed from false to true',
+      'commands > shortlink > backup verify > --wait > default changed from false to true',
+      'commands > shortlink > backup delete > --wait > default changed from false to true',
       'commands > shortlink > cluster keep-history > --wait > default changed from false to true',
       'commands > kubectl shortlink > backup create > --wait > default changed from false to true',
       'commands > kubectl shortlink > backup verify > --wait > default changed from false to true',

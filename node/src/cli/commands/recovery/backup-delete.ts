@@ -4,13 +4,14 @@ import type { BackupJob } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import { waits } from '@shortlink/common/cli/wait-flags.ts';
 import type { RawValues } from '@shortlink/common/config/options.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { pollingApiOf } from '../../client/client-flags.ts';
 import { confirm, showPreview } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
-import { backupTable, nameOf, throwIfFailed, waitForJob, waitingJobFlags } from './backup.ts';
+import { backupTable, jobFlags, nameOf, printQueued, throwIfFailed, waitForJob } from './backup.ts';
 
 const deleteFlags = {
   cluster: {
@@ -20,7 +21,7 @@ const deleteFlags = {
   },
   'dry-run': { kind: 'bool', default: false, help: 'Only list what --cluster would delete.' },
   yes: { kind: 'bool', default: false, help: 'Skip the confirmation of --cluster. Required outside a terminal.' },
-  ...waitingJobFlags,
+  ...jobFlags,
 } as const;
 
 type Flags = RawValues<typeof deleteFlags>;
@@ -41,6 +42,7 @@ export const backupDelete = command({
     if (args.name === undefined) return deleteAbandoned(flags, io);
     if (flags['dry-run']) throw new CliError('usage', '--dry-run requires --cluster');
     const job = await deleteOne({ name: nameOf(args.name) }, flags, io);
+    if (!waits(flags)) return printQueued('the deletion of backup', job, flags, io);
     return printResult(io, flags.output, { job }, () => `backup ${job.backup} was deleted`);
   },
 });
@@ -49,6 +51,7 @@ async function deleteAbandoned(flags: Flags, io: Io): Promise<void> {
   const cluster = flags.cluster?.trim().toLowerCase() ?? '';
   // An unset variable in a script must not select other backups than were meant.
   if (cluster === '') throw new CliError('usage', '--cluster requires the ID of a cluster; see shortlink backup list');
+  if (!waits(flags)) throw new CliError('usage', '--cluster deletes one backup after another, so it has to wait');
   const isDryRun = flags['dry-run'];
   const { backups } = await clientOf(pollingApiOf(flags)).listAbandonedBackups({ cluster });
   if (!isDryRun && !flags.yes) {
@@ -74,7 +77,9 @@ async function deleteOne(
   flags: Flags,
   io: Io,
 ): Promise<BackupJob> {
-  const { job } = await waitForJob(await clientOf(pollingApiOf(flags)).deleteBackup(backup), flags, io);
+  const queued = await clientOf(pollingApiOf(flags)).deleteBackup(backup);
+  if (!waits(flags)) return queued;
+  const { job } = await waitForJob(queued, flags, io);
   throwIfFailed(job);
   return job;
 }

@@ -81,6 +81,15 @@ it('creates, lists, verifies and deletes backups', { tags: ['slow'] }, async () 
   });
 });
 
+it('only queues a verification or a deletion with --no-wait', { tags: ['integration'] }, async () => {
+  const { backup } = await start();
+  await backup('create', 'first');
+  await backup('create', 'second');
+  expect((await backup('verify', 'second', '--no-wait')).out).toMatch(/^the verification of backup second is queued/);
+  expect((await backup('delete', 'first', '--no-wait')).out).toMatch(/^the deletion of backup first is queued/);
+  expect(await backup('delete', '--cluster', 'abc', '--yes', '--no-wait')).toMatchObject({ exitCode: 2 });
+});
+
 it('rejects invalid and unknown backup names, and tokens without the admin scope', async () => {
   const { backup } = await start();
   expect(await backup('create', 'my backup')).toMatchObject({

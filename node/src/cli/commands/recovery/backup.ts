@@ -23,14 +23,10 @@ const pollMs = 250;
 /** After this many polls without a response, the cluster is considered unreachable. */
 const failuresMax = 10;
 
-const jobFlags = {
+export const jobFlags = {
+  ...waitFlags,
   ...clientFlags,
   timeout: { ...clientFlags.timeout, default: dayMs, max: 30 * dayMs },
-} as const;
-
-export const waitingJobFlags = {
-  wait: { kind: 'bool', default: false, help: 'Has no effect, because the command always waits.' },
-  ...jobFlags,
 } as const;
 
 export const backupCreate = command({
@@ -43,14 +39,11 @@ export const backupCreate = command({
       'pending, repeating the command with the same NAME resumes waiting for the job.',
   ],
   args: [{ name: 'name', optional: true, help: 'name of the backup; by default it is named after the time' }],
-  flags: { ...waitFlags, ...jobFlags },
+  flags: jobFlags,
   run: async ({ flags, args, io }) => {
     const name = args.name === undefined ? undefined : nameOf(args.name);
     const queued = await clientOf(pollingApiOf(flags)).createBackup({ body: { name } });
-    if (!waits(flags)) {
-      const text = `backup ${queued.backup} is queued; follow it with: shortlink backup status`;
-      return printResult(io, flags.output, { job: queued }, () => text);
-    }
+    if (!waits(flags)) return printQueued('backup', queued, flags, io);
     const { job, status } = await waitForJob(queued, flags, io);
     throwIfFailed(job);
     const backup = status.last?.name === job.backup ? status.last : undefined;
@@ -124,13 +117,14 @@ export const backupVerify = command({
       default: false,
       help: 'Compare the checksums of chunks instead of decoding their rows, as scheduled verifications do by default.',
     },
-    ...waitingJobFlags,
+    ...jobFlags,
   },
   run: async ({ flags, args, io }) => {
     const queued = await clientOf(pollingApiOf(flags)).verifyBackup({
       name: nameOf(args.name ?? latestBackup),
       ...(flags.checksums && { checksums: true }),
     });
+    if (!waits(flags)) return printQueued('the verification of backup', queued, flags, io);
     const { job, status } = await waitForJob(queued, flags, io);
     const { verification } = status;
     const damaged = job.state === 'failed' && verification?.backup === job.backup ? verification.damaged : [];
@@ -146,9 +140,14 @@ export const backupVerify = command({
             damaged.map(({ name, problem }) => cells(name, problem)),
           ),
     );
-    throwIfFailed(job);
+    return throwIfFailed(job);
   },
 });
+
+export function printQueued(subject: string, job: BackupJob, flags: RawValues<typeof jobFlags>, io: Io): void {
+  const text = `${subject} ${job.backup} is queued; follow it with: shortlink backup status`;
+  printResult(io, flags.output, { job }, () => text);
+}
 
 export function backupTable(backups: readonly Backup[]): string {
   const row = (one: Backup) => cells(one.name, one.startedAt, one.shards, one.bytes, one.copiedBytes, one.clusterId);
