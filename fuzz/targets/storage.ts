@@ -139,7 +139,7 @@ export const targets: readonly Target[] = [
   codecTarget('link-attributes', {
     values: [attributes, { tags: [] }],
     encode: encodeAttributes,
-    decode: decodeAttributes,
+    decode: (block) => decodeAttributes(block, {}),
   }),
   codecTarget<LinkVersion>('link-version', {
     values: plausibleLinks(3).map((link) => ({
