@@ -30,7 +30,7 @@ export function decodeBlock(bytes: Uint8Array, context: BlockContext): Block {
   const reader = new ByteReader(bytes);
   const encoding = reader.uint8();
   if (encoding === blockEncodings.links)
-    return new LinkBlock(reader, rowCount, { codec, model: model.links, namespace });
+    return new LinkBlock(bytes, rowCount, { codec, model: model.links, namespace });
   if (encoding === blockEncodings.indexRows) return new IndexBlock(reader, rowCount, { codec, namespace });
   if (encoding !== blockEncodings.rows) throw new DecodeError(`unknown block encoding ${encoding}`);
   const frame = { codec, maxBytes: chunkLimits.blockMaxRawBytes, dictionary: model.rowDictionary };

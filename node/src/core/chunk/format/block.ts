@@ -18,7 +18,8 @@ export interface Block {
    * outside it.
    */
   readonly heapBytes: number;
-  get(key: Uint8Array): Uint8Array | undefined;
+  /** If a value has to be assembled, `copy` allocates the result. By default, it gets its own buffer. */
+  get(key: Uint8Array, copy?: (bytes: Uint8Array) => Uint8Array): Uint8Array | undefined;
   /** Returns all rows in the order of their keys. */
   rows(): ChunkRow[];
 }

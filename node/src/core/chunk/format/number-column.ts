@@ -71,14 +71,19 @@ export class NumberColumn {
   /** Returns all values. */
   values(): Float64Array {
     const values = new Float64Array(this.count);
+    this.decodeInto(values, (value) => value);
+    return values;
+  }
+
+  /** Converts all values, and stores them in `target`, which must have `count` elements. */
+  decodeInto(target: Float64Array | Uint8Array, convert: (value: number) => number): void {
     const bits = new BitReader(this.#bytes, this.#start);
-    if (this.#width === 0) {
-      values.fill(this.#base);
+    if (this.#width === 0 && this.count > 0) {
+      target.fill(convert(this.#base));
     } else {
-      for (let i = 0; i < values.length; i++) values[i] = this.#next(bits);
+      for (let i = 0; i < this.count; i++) target[i] = convert(this.#next(bits));
     }
     bits.end();
-    return values;
   }
 
   at(index: number): number {

@@ -23,7 +23,7 @@ export interface LinkBlockContext {
   readonly namespace: number;
 }
 
-/** A lazily decoded block of links. The input is the output of `encodeLinkBlock` without its first byte. */
+/** A lazily decoded block of links. The input is the output of `encodeLinkBlock`. */
 export class LinkBlock implements Block {
   readonly rowCount: number;
   readonly memoryBytes: number;
@@ -37,13 +37,15 @@ export class LinkBlock implements Block {
   #lazyTexts: LinkTexts | undefined;
   #lazyCodes: Float64Array | undefined;
 
-  constructor(reader: ByteReader, rowCount: number, context: LinkBlockContext) {
+  constructor(bytes: Uint8Array, rowCount: number, context: LinkBlockContext) {
+    // The first byte is the block's encoding.
+    const reader = new ByteReader(bytes, 1);
     this.rowCount = rowCount;
     this.#context = context;
     this.#codeLength = reader.uint8();
     if (this.#codeLength > codeMaxDigits) throw new DecodeError(`invalid code length ${this.#codeLength}`);
     this.#firstCode = reader.varint();
-    this.#columns = new LinkColumns(reader, rowCount);
+    this.#columns = new LinkColumns(bytes, reader, rowCount);
     this.#urlBytes = reader.varint();
     this.#frame = reader.raw(reader.remaining);
     // This estimate is based on measurements. It covers the columns and the strings stored outside them, such as custom
@@ -53,16 +55,16 @@ export class LinkBlock implements Block {
     this.memoryBytes = this.heapBytes + reader.offset + decompressedBytes(this.#frame) + rowCount * 5 * 8;
   }
 
-  get(key: Uint8Array): Uint8Array | undefined {
+  get(key: Uint8Array, copy: (bytes: Uint8Array) => Uint8Array = copyBytes): Uint8Array | undefined {
     const row = this.#columns.hasKind(linkKinds.namedKey) ? this.#findKey(key) : this.#findCode(key);
-    return row === undefined ? undefined : this.#valueOf(row, copyBytes);
+    return row === undefined ? undefined : this.#valueOf(row, copy);
   }
 
   /** Returns how many rows may have a string besides their URL in the text section. */
   #rowsWithTexts(): number {
     if (this.#context.model.creators.isFull) return this.rowCount;
     const bits = linkKinds.namedKey | linkKinds.opaqueValue;
-    return this.#columns.hasKind(bits) ? this.#columns.kinds.filter((kind) => (kind & bits) !== 0).length : 0;
+    return this.#columns.hasKind(bits) ? this.#columns.countRows((kind) => (kind & bits) !== 0) : 0;
   }
 
   rows(): ChunkRow[] {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
-import { decodeNumbers, NumberColumn } from '../../chunk/format/number-column.ts';
+import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
+import { NumberColumn } from '../../chunk/format/number-column.ts';
 import { isLinkKind, linkColumnNames, linkColumns } from './link-block-layout.ts';
 import type { LinkColumn } from './link-block-layout.ts';
 
@@ -11,8 +10,12 @@ const singleReads = 3;
 
 interface StoredColumn {
   readonly numbers: NumberColumn;
-  /** Maps each row to the index of its value in the column. Undefined if every row has a value. */
-  readonly valueIndexes: Uint32Array | undefined;
+  /** Returns whether a row of a given kind has a value. Undefined if every row has one. */
+  readonly has: ((kind: number) => boolean) | undefined;
+  /** The row at which `valueIndexOf` last stopped, so that reading rows in order counts each of them only once. */
+  row: number;
+  /** The number of values before `row`. */
+  valueIndex: number;
   values: Float64Array | undefined;
   reads: number;
 }
@@ -25,20 +28,26 @@ export class LinkColumns {
   readonly #rowCount: number;
   /** The kinds that occur in the block. */
   readonly #known: Uint8Array;
-  /** The stored columns, in the order of `linkColumnNames`. */
-  readonly #bytes: readonly Uint8Array[];
-  readonly #columns = new Map<LinkColumn, StoredColumn>();
+  readonly #block: Uint8Array;
+  /** The offset of each column in the block, in the order of `linkColumnNames`. */
+  readonly #offsets: readonly number[];
+  readonly #columns = linkColumnNames.map((): StoredColumn | undefined => undefined);
   #lazyKinds: Uint8Array | undefined;
 
   /**
-   * Locates the columns without decoding them.
+   * Locates the columns without decoding them, and moves `reader`, which reads `block`, past them.
    *
    * @throws DecodeError, which the methods may also throw.
    */
-  constructor(reader: ByteReader, rowCount: number) {
+  constructor(block: Uint8Array, reader: ByteReader, rowCount: number) {
     this.#known = reader.bytes();
-    if (!this.#known.every(isLinkKind)) throw new DecodeError('a link block lists a kind that does not exist');
-    this.#bytes = linkColumnNames.map(() => reader.bytes());
+    if (!this.#allKinds(isLinkKind)) throw new DecodeError('a link block lists a kind that does not exist');
+    this.#block = block;
+    this.#offsets = linkColumnNames.map(() => {
+      const { offset } = reader;
+      reader.skip(reader.varint());
+      return offset;
+    });
     this.#rowCount = rowCount;
   }
 
@@ -59,17 +68,18 @@ export class LinkColumns {
 
   /** Returns true if any kind listed for this block has at least one of `bits` set. */
   hasKind(bits: number): boolean {
-    return this.#known.some((kind) => (kind & bits) !== 0);
+    return !this.#allKinds((kind) => (kind & bits) === 0);
   }
 
   valueOf(name: LinkColumn, row: number): number {
     const column = this.#column(name);
-    const valueIndex = column.valueIndexes?.[row] ?? row;
+    const valueIndex = this.#valueIndex(column, row);
     if (column.values === undefined && column.reads < singleReads) {
       column.reads++;
       return column.numbers.at(valueIndex);
     }
-    return this.values(name)[valueIndex] ?? 0;
+    column.values ??= column.numbers.values();
+    return column.values[valueIndex] ?? 0;
   }
 
   /** Returns all values of a column, in row order. Rows that have no value in the column are skipped. */
@@ -85,42 +95,46 @@ export class LinkColumns {
 
   /** Returns how many rows before `row` have a value in the column. */
   valueIndexOf(name: LinkColumn, row: number): number {
-    return this.#column(name).valueIndexes?.[row] ?? row;
+    return this.#valueIndex(this.#column(name), row);
+  }
+
+  #valueIndex(column: StoredColumn, row: number): number {
+    if (column.has === undefined) return row;
+    if (row >= column.row) column.valueIndex += this.countRows(column.has, column.row, row);
+    else column.valueIndex -= this.countRows(column.has, row, column.row);
+    column.row = row;
+    return column.valueIndex;
+  }
+
+  /** Returns how many rows from `start` to `end` have a kind that passes the test. */
+  countRows(test: (kind: number) => boolean, start = 0, end = this.#rowCount): number {
+    const { kinds } = this;
+    let count = 0;
+    for (let row = start; row < end; row++) if (test(kinds[row] ?? 0)) count++;
+    return count;
   }
 
   #column(name: LinkColumn): StoredColumn {
-    let column = this.#columns.get(name);
-    if (column === undefined) {
-      const bytes = this.#bytesOf(name);
-      const { valueIndexes, count } = this.#valueIndexesOf(name);
-      column = { numbers: new NumberColumn(bytes, count), valueIndexes, values: undefined, reads: 0 };
-      this.#columns.set(name, column);
-    }
-    return column;
+    const position = linkColumnNames.indexOf(name);
+    return (this.#columns[position] ??= this.#openColumn(position, linkColumns[name]));
   }
 
-  #valueIndexesOf(name: LinkColumn): { readonly valueIndexes: Uint32Array | undefined; readonly count: number } {
-    const has = linkColumns[name];
-    const rowCount = this.#rowCount;
-    if (this.#known.every(has)) return { valueIndexes: undefined, count: rowCount };
-    const { kinds } = this;
-    const valueIndexes = new Uint32Array(rowCount);
-    let count = 0;
-    for (let row = 0; row < rowCount; row++) {
-      valueIndexes[row] = count;
-      if (has(kinds[row] ?? 0)) count++;
-    }
-    return { valueIndexes, count };
+  #openColumn(position: number, hasValue: (kind: number) => boolean): StoredColumn {
+    const bytes = new ByteReader(this.#block, defined(this.#offsets[position], 'a column')).bytes();
+    const has = this.#allKinds(hasValue) ? undefined : hasValue;
+    const count = has === undefined ? this.#rowCount : this.countRows(has);
+    return { numbers: new NumberColumn(bytes, count), has, row: 0, valueIndex: 0, values: undefined, reads: 0 };
   }
 
-  #bytesOf(name: LinkColumn): Uint8Array {
-    return defined(this.#bytes[linkColumnNames.indexOf(name)], 'a column');
+  /** Uses a loop, because V8 does not inline `every` of a typed array. */
+  #allKinds(test: (kind: number) => boolean): boolean {
+    for (let i = 0; i < this.#known.length; i++) if (!test(this.#known[i] ?? 0)) return false;
+    return true;
   }
 
   #readKinds(): Uint8Array {
-    const indexes = decodeNumbers(this.#bytesOf('kind'), this.#rowCount);
-    const kinds = new Uint8Array(indexes.length);
-    for (let row = 0; row < kinds.length; row++) kinds[row] = this.#knownKind(indexes[row] ?? 0);
+    const kinds = new Uint8Array(this.#rowCount);
+    this.#column('kind').numbers.decodeInto(kinds, (index) => this.#knownKind(index));
     return kinds;
   }
 

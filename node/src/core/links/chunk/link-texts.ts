@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { defined } from '@shortlink/common/assert.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import { unlistedCreator } from './creator-table.ts';
@@ -8,12 +7,9 @@ import type { LinkColumns } from './link-columns.ts';
 import { urlMarkLimit } from './url-prefixes.ts';
 import type { UrlPrefixes } from './url-prefixes.ts';
 
-/** A row's strings other than its URL. */
-interface OtherTexts {
-  readonly key: Uint8Array | undefined;
-  readonly value: Uint8Array | undefined;
-  readonly creator: Uint8Array | undefined;
-}
+/** A row's strings other than its URL and attributes, in storage order. */
+const otherTexts = ['key', 'value', 'creator'] as const;
+type OtherText = (typeof otherTexts)[number];
 
 /**
  * Parses the decompressed text section of a link block. It contains the URLs, then the attribute blocks, then any other
@@ -29,9 +25,13 @@ export class LinkTexts {
    */
   #marks: Uint32Array | undefined;
   readonly #prefixes: UrlPrefixes;
-  /** The offset of the attribute block of each row that has one. */
-  readonly #attributeOffsets: Uint32Array | undefined;
-  readonly #others = new Map<number, OtherTexts>();
+  readonly #columns: LinkColumns;
+  /** The row at which `attributesOf` last stopped, so that reading rows in order skips each of them only once. */
+  #attributesRow = 0;
+  /** The offset of the first attribute block from `#attributesRow` on. */
+  #attributesOffset: number;
+  /** The offset of each row's other strings. Undefined if no row has any. */
+  readonly #otherOffsets: readonly number[] | undefined;
 
   /**
    * Finds the strings that follow the URLs.
@@ -43,11 +43,13 @@ export class LinkTexts {
     this.#prefixes = prefixes;
     this.#urls = new DataView(text.buffer, text.byteOffset, urlBytes);
     this.#urlCount = columns.countOf('createRevision');
+    this.#columns = columns;
+    this.#attributesOffset = urlBytes;
     const reader = new ByteReader(text, urlBytes);
-    if (columns.hasKind(linkKinds.hasAttributes)) this.#attributeOffsets = findAttributes(reader, columns.kinds);
+    if (columns.hasKind(linkKinds.hasAttributes)) skipAttributes(reader, columns.kinds, 0, columns.kinds.length);
     // Most blocks have no other strings, in which case no column needs to be decoded.
     if (reader.remaining > 0 || columns.hasKind(linkKinds.namedKey | linkKinds.opaqueValue))
-      this.#readOthers(reader, columns);
+      this.#otherOffsets = this.#findOthers(reader);
     reader.end();
   }
 
@@ -75,37 +77,55 @@ export class LinkTexts {
 
   /** Returns the attribute block of a row. The row's kind must have the `hasAttributes` flag. */
   attributesOf(row: number): Uint8Array {
-    return new ByteReader(this.#text, defined(this.#attributeOffsets?.[row], 'attribute offset')).bytes();
+    const isAhead = row >= this.#attributesRow;
+    const reader = new ByteReader(this.#text, isAhead ? this.#attributesOffset : this.#urls.byteLength);
+    skipAttributes(reader, this.#columns.kinds, isAhead ? this.#attributesRow : 0, row);
+    this.#attributesRow = row;
+    this.#attributesOffset = reader.offset;
+    return reader.bytes();
   }
 
   /**
    * Returns the row's key, value or creator name from the text section. The row's kind or creator column must indicate
    * that the string is stored there.
    */
-  otherOf(row: number, what: keyof OtherTexts): Uint8Array {
-    const text = this.#others.get(row)?.[what];
-    if (text === undefined) throw new DecodeError(`row ${row} of a block has no ${what} in the text`);
-    return text;
+  otherOf(row: number, what: OtherText): Uint8Array {
+    const offset = this.#otherOffsets?.[row];
+    if (offset === undefined || !this.#hasOther(row, what))
+      throw new DecodeError(`row ${row} of a block has no ${what} in the text`);
+    const reader = new ByteReader(this.#text, offset);
+    this.#skipOthers(reader, row, what);
+    return reader.bytes();
   }
 
-  #readOthers(reader: ByteReader, columns: LinkColumns): void {
-    for (const [row, kind] of columns.kinds.entries()) {
-      const isUnlisted = isLiveKind(kind) && columns.valueOf('creator', row) === unlistedCreator;
-      const key = (kind & linkKinds.namedKey) === 0 ? undefined : reader.bytes();
-      const value = (kind & linkKinds.opaqueValue) === 0 ? undefined : reader.bytes();
-      const creator = isUnlisted ? reader.bytes() : undefined;
-      if (key !== undefined || value !== undefined || creator !== undefined)
-        this.#others.set(row, { key, value, creator });
+  #findOthers(reader: ByteReader): number[] {
+    const offsets: number[] = [];
+    for (let row = 0; row < this.#columns.kinds.length; row++) {
+      offsets.push(reader.offset);
+      this.#skipOthers(reader, row);
     }
+    return offsets;
+  }
+
+  /** Skips the row's other strings, or only those that precede `until`. */
+  #skipOthers(reader: ByteReader, row: number, until?: OtherText): void {
+    for (const what of otherTexts) {
+      if (what === until) return;
+      if (this.#hasOther(row, what)) reader.skip(reader.varint());
+    }
+  }
+
+  #hasOther(row: number, what: OtherText): boolean {
+    const kind = this.#columns.kindOf(row);
+    if (what === 'creator') return isLiveKind(kind) && this.#columns.valueOf('creator', row) === unlistedCreator;
+    return (kind & (what === 'key' ? linkKinds.namedKey : linkKinds.opaqueValue)) !== 0;
   }
 }
 
-function findAttributes(reader: ByteReader, kinds: Uint8Array): Uint32Array {
-  return Uint32Array.from(kinds, (kind) => {
-    const { offset } = reader;
-    if ((kind & linkKinds.hasAttributes) !== 0) reader.skip(reader.varint());
-    return offset;
-  });
+/** Skips the attribute blocks of the rows from `start` to `end`. */
+function skipAttributes(reader: ByteReader, kinds: Uint8Array, start: number, end: number): void {
+  for (let row = start; row < end; row++)
+    if (((kinds[row] ?? 0) & linkKinds.hasAttributes) !== 0) reader.skip(reader.varint());
 }
 
 /**
