@@ -36,7 +36,7 @@ export interface ChunkFiles {
 
 /** Reads chunk copies on the calling thread, which is blocked meanwhile. */
 export interface BlockingChunkReader {
-  /** Like `ChunkFiles.read`. The bytes are for short-term use; see `newBytes`. */
+  /** Like `ChunkFiles.read`. The next read may overwrite the bytes. */
   read(name: string, offset: number, length: number): Uint8Array | undefined;
   /** Until this is called, reads may not notice that a copy has been added, replaced or removed. */
   closeFiles(): void;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { closeSync, openSync, readSync } from 'node:fs';
-import { newBytes } from '@shortlink/common/bytes.ts';
 import type { BlockingChunkReader } from '../../ports/chunk-files.ts';
 import { openFilesMax, pathOf } from './disk-chunk-files.ts';
 
@@ -9,6 +8,8 @@ export class BlockingDiskReader implements BlockingChunkReader {
   readonly #directory: string;
   /** The descriptor of each file, in the order of opening. Undefined for a file that could not be opened. */
   readonly #files = new Map<string, number | undefined>();
+  /** Reused, because new memory is never in the CPU's cache. */
+  #buffer = new ArrayBuffer(0);
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -18,7 +19,8 @@ export class BlockingDiskReader implements BlockingChunkReader {
     try {
       const file = this.#files.has(name) ? this.#files.get(name) : this.#open(name);
       if (file === undefined) return undefined;
-      const bytes = newBytes(length);
+      if (length > this.#buffer.byteLength) this.#buffer = new ArrayBuffer(length);
+      const bytes = new Uint8Array(this.#buffer, 0, length);
       return readSync(file, bytes, 0, length, offset) === length ? bytes : undefined;
     } catch {
       // This node has no copy, or the disk has failed.

@@ -35,7 +35,7 @@ it('serves reads of more copies than it keeps open', async () => {
   for (let round = 0; round < 5; round++) {
     const read = await Promise.all(names.map(async (name) => reader.read(name, 0, name.length)));
     expect(read.map((bytes) => bytes && Buffer.from(bytes).toString())).toEqual(names);
-    expect(names.map((name) => blocking.read(name, 0, name.length))).toEqual(read);
+    expect(names.map((name) => blocking.read(name, 0, name.length)?.slice())).toEqual(read);
   }
   blocking.closeFiles();
   await reader.close();

@@ -14,17 +14,27 @@ function plain(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-function decompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array {
-  const raw = decompressOrThrow(bytes, rawLength, dictionary);
+function decompress(
+  bytes: Uint8Array,
+  rawLength: number,
+  dictionary: Uint8Array | undefined,
+  scratch?: Uint8Array,
+): Uint8Array {
+  const raw = decompressOrThrow(bytes, rawLength, dictionary, scratch);
   if (raw.length !== rawLength)
     throw new DecodeError(`a zstd frame decompressed to ${raw.length} bytes, expected ${rawLength}`);
   // A small result is part of Node.js's buffer pool, which a cached block must not keep in memory.
-  return raw.buffer.byteLength > 2 * raw.length ? copyBytes(raw) : raw;
+  return scratch === undefined && raw.buffer.byteLength > 2 * raw.length ? copyBytes(raw) : raw;
 }
 
-function decompressOrThrow(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array {
+function decompressOrThrow(
+  bytes: Uint8Array,
+  rawLength: number,
+  dictionary: Uint8Array | undefined,
+  scratch?: Uint8Array,
+): Uint8Array {
   try {
-    return zstdDecompress(bytes, rawLength, dictionary);
+    return zstdDecompress(bytes, rawLength, dictionary, scratch);
   } catch (cause) {
     throw new DecodeError('a zstd frame cannot be decompressed', { cause });
   }

@@ -21,12 +21,17 @@ const oldestFirst: WeakRef<NativeStream>[] = [];
 let misses = 0;
 
 /**
- * A dictionary must not be modified after its first use.
+ * A dictionary must not be modified after its first use. The result may be a view of `scratch`.
  * @throws Error if the frame is invalid, or holds more than `rawLength` bytes.
  */
-export function zstdDecompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array {
+export function zstdDecompress(
+  bytes: Uint8Array,
+  rawLength: number,
+  dictionary: Uint8Array | undefined,
+  scratch?: Uint8Array,
+): Uint8Array {
   const stream = dictionary && streamOf(dictionary);
-  const raw = stream && decompressWith(stream, bytes, rawLength);
+  const raw = stream && decompressWith(stream, bytes, rawLength, scratch);
   if (raw !== undefined) return raw;
   const output = zstdDecompressSync(bytes, {
     params,
@@ -37,13 +42,19 @@ export function zstdDecompress(bytes: Uint8Array, rawLength: number, dictionary:
   return new Uint8Array(output.buffer, output.byteOffset, output.length);
 }
 
-function decompressWith(stream: NativeStream, bytes: Uint8Array, rawLength: number): Uint8Array | undefined {
+function decompressWith(
+  stream: NativeStream,
+  bytes: Uint8Array,
+  rawLength: number,
+  scratch: Uint8Array | undefined,
+): Uint8Array | undefined {
   const { _handle: handle, _writeState: state } = stream;
   if (handle?.writeSync === undefined || state === undefined) return undefined;
   // The spare byte reveals a frame that is too long.
-  const output = Buffer.allocUnsafeSlow(rawLength + 1);
-  handle.writeSync(constants.ZSTD_e_end, bytes, 0, bytes.length, output, 0, output.length);
-  if (!stream.destroyed && state[0] === 1 && state[1] === 0) return new Uint8Array(output.buffer, 0, rawLength);
+  const output = scratch !== undefined && scratch.length > rawLength ? scratch : Buffer.allocUnsafeSlow(rawLength + 1);
+  handle.writeSync(constants.ZSTD_e_end, bytes, 0, bytes.length, output, 0, rawLength + 1);
+  if (!stream.destroyed && state[0] === 1 && state[1] === 0)
+    return new Uint8Array(output.buffer, output.byteOffset, rawLength);
   stream.destroy();
   return undefined;
 }

@@ -23,6 +23,16 @@ export function describeChunkCodecContract(name: string, codec: ChunkCodec): voi
       }
     });
 
+    it('returns the same bytes, and rejects the same lengths, with a used scratch buffer of any size', () => {
+      const packed = codec.compress(text, { level: 9, dictionary: sentence });
+      for (const spare of [-1, 0, 1, 100]) {
+        const scratch = new Uint8Array(8 + text.length + spare).fill(7).subarray(8);
+        expect(codec.decompress(packed, text.length, sentence, scratch)).toEqual(text);
+        for (const length of [text.length - 1, text.length + 1])
+          expect(() => codec.decompress(packed, length, sentence, scratch)).toThrow(DecodeError);
+      }
+    });
+
     it('compresses text, and compresses it better with a dictionary', () => {
       const plain = codec.compress(sentence, { level: 9, dictionary: undefined }).length;
       const withDictionary = codec.compress(sentence, { level: 9, dictionary: text }).length;

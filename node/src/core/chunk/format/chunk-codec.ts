@@ -22,10 +22,16 @@ export interface ChunkCodec {
   /** Returns one zstd frame (RFC 8878) without a checksum. */
   compress(bytes: Uint8Array, options: CompressOptions): Uint8Array;
   /**
-   * Decompresses a frame without allocating much more than `rawLength` bytes.
+   * Decompresses a frame without allocating much more than `rawLength` bytes. If `scratch` is longer than that,
+   * the result may be a view of it.
    * @throws DecodeError unless `bytes` is a complete frame of exactly `rawLength` bytes.
    */
-  decompress(bytes: Uint8Array, rawLength: number, dictionary: Uint8Array | undefined): Uint8Array;
+  decompress(
+    bytes: Uint8Array,
+    rawLength: number,
+    dictionary: Uint8Array | undefined,
+    scratch?: Uint8Array,
+  ): Uint8Array;
   /** Returns the CRC-32 of IEEE 802.3, as in zip and PNG, as an unsigned number. */
   crc32(bytes: Uint8Array): number;
   sha256(): Sha256;

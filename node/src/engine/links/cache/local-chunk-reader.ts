@@ -5,6 +5,7 @@ import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import { decodeStoredBlock } from '../../../core/chunk/stored-block.ts';
 import type { ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
 import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
+import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import type { BlockingChunkReader } from '../../../ports/chunk-files.ts';
@@ -43,6 +44,8 @@ export class LocalChunkReader {
   readonly #sets: ChunkSets;
   readonly #tails: BorrowedTails;
   readonly #disk: SlowDiskGuard;
+  /** Decompresses every block into the same buffer, because no block is used after its lookup. */
+  readonly #blockCodec: ChunkCodec;
 
   constructor(options: LocalChunkReaderOptions) {
     this.#options = options;
@@ -50,12 +53,22 @@ export class LocalChunkReader {
     this.#sets = new ChunkSets(options.reader);
     this.#tails = new BorrowedTails(options.tails, options.codec);
     this.#disk = new SlowDiskGuard(options.clock, options.onSlowRead);
+    const scratch = new Uint8Array(blockMaxRawBytes);
+    this.#blockCodec = {
+      ...options.codec,
+      decompress: (bytes, rawLength, dictionary) => options.codec.decompress(bytes, rawLength, dictionary, scratch),
+    };
   }
 
-  /** Returns a link's newest row in a version of the chunk set, or undefined if it has none or cannot be read here. */
+  /**
+   * Returns a link's newest row in a version of the chunk set, or undefined if it has none or cannot be read here. The
+   * next call of any method may overwrite the row.
+   */
   find(scope: ShardScope, version: number, suffix: Uint8Array): Uint8Array | undefined {
     const key = concatBytes(linkNamespace, suffix);
-    for (const candidate of this.#candidates(scope, version, key)) {
+    for (const run of this.#sets.runs(scope, version) ?? []) {
+      const candidate = this.#candidateIn(run, key);
+      if (candidate === undefined) continue;
       const row = candidate === 'unknown' ? candidate : this.#read(candidate, key);
       if (row === 'unknown') return undefined;
       if (row !== undefined) return row;
@@ -66,9 +79,13 @@ export class LocalChunkReader {
   /** Returns false if no chunk has the link. Reads a block only in place of a filter that is not in memory. */
   mayContain(scope: ShardScope, version: number, suffix: Uint8Array): boolean {
     const key = concatBytes(linkNamespace, suffix);
-    for (const candidate of this.#candidates(scope, version, key))
-      if (candidate === 'unknown' || candidate.tail.hasFilter || this.#read(candidate, key) !== undefined) return true;
-    return false;
+    const runs = this.#sets.runs(scope, version);
+    if (runs === undefined) return true;
+    return runs.some((run) => {
+      const candidate = this.#candidateIn(run, key);
+      if (candidate === undefined) return false;
+      return candidate === 'unknown' || candidate.tail.hasFilter || this.#read(candidate, key) !== undefined;
+    });
   }
 
   /**
@@ -80,28 +97,24 @@ export class LocalChunkReader {
     return this.#tails.sweep();
   }
 
-  /** Yields the blocks that may contain the key, newest first. */
-  *#candidates(scope: ShardScope, version: number, key: Uint8Array): Generator<Candidate> {
-    const runs = this.#sets.runs(scope, version);
-    if (runs === undefined) yield 'unknown';
-    for (const run of runs ?? []) {
-      const chunk = candidateOf(run, key);
-      if (chunk === undefined) continue;
-      const tail = this.#tails.get(chunk);
-      const block = tail?.candidateBlock(key);
-      if (tail === undefined) yield 'unknown';
-      else if (block !== undefined) yield { name: chunk.object.name, tail, block };
-    }
+  /** Returns the only block of a run that may contain the key, if there is one. */
+  #candidateIn(run: ChunkRun, key: Uint8Array): Candidate | undefined {
+    const chunk = candidateOf(run, key);
+    if (chunk === undefined) return undefined;
+    const tail = this.#tails.get(chunk);
+    if (tail === undefined) return 'unknown';
+    const block = tail.candidateBlock(key);
+    return block === undefined ? undefined : { name: chunk.object.name, tail, block };
   }
 
   #read({ name, tail, block }: Exclude<Candidate, 'unknown'>, key: Uint8Array): Uint8Array | 'unknown' | undefined {
-    const { files, codec, onRead } = this.#options;
+    const { files, onRead } = this.#options;
     const { offset, storedBytes, rawBytes } = tail.index.entry(block);
     const bytes = rawBytes > blockMaxRawBytes ? undefined : this.#disk.run(() => files.read(name, offset, storedBytes));
     if (bytes === undefined) return 'unknown';
     onRead(storedBytes);
     try {
-      return decodeStoredBlock(tail, block, bytes, codec).get(key);
+      return decodeStoredBlock(tail, block, bytes, this.#blockCodec).get(key, concatBytes);
     } catch (error) {
       if (error instanceof DecodeError) return 'unknown';
       throw error;
