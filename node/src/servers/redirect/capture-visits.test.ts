@@ -5,6 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { systemClock } from '../../adapters/system/system-clock.ts';
+import { listCells } from '../../core/links/clicks/rows/click-cells.ts';
 import { additionOf } from '../../core/statemachine/commands/additions.ts';
 import { createLink } from '../../core/statemachine/testing/commands.ts';
 import { fullnessFor } from '../../engine/machines/full-shard.ts';
@@ -62,10 +63,11 @@ async function startNode(disk: { shortage: 'rows' | 'streams' | undefined }) {
       const { status } = await fetch(`http://127.0.0.1:${port}/a`, { redirect: 'manual' });
       const link = defined(queue.take(), 'a visit');
       series = linkSeries(link);
+      const quarter = Math.floor(shards.nowMs / quarterMs);
       buffer.add({
         series,
-        quarter: Math.floor(shards.nowMs / quarterMs),
-        counts: new Map([[combinationOf(visitor, undefined), 1]]),
+        quarter,
+        cells: listCells(new Map([[quarter, new Map([[combinationOf(visitor, undefined), 1]])]])),
       });
       await time.advance(2000);
       return status;

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines what is stored about a visit, and limits the number of combinations per quarter hour. Visitors choose their
 // headers, so beyond that limit the rarest combinations lose details until they coincide. No visit is ever lost.
-import { headerOf, joinTerms, scanCells, termsOf } from '../../../core/links/clicks/rows/click-cells.ts';
-import type { CellBlock, Cells } from '../../../core/links/clicks/rows/click-cells.ts';
+import {
+  addCellList,
+  headerOf,
+  joinTerms,
+  listCells,
+  scanCells,
+  termsOf,
+} from '../../../core/links/clicks/rows/click-cells.ts';
+import type { CellBlock, CellList, Cells } from '../../../core/links/clicks/rows/click-cells.ts';
 import { addAmount } from '../../../core/statemachine/rows/add-sums.ts';
 import { hashOfText } from '../../../core/statemachine/rows/hash-of-text.ts';
 import type { Visitor } from '../visitors/visitors.ts';
@@ -51,8 +58,12 @@ export function ruleName(ruleId: number): string {
   return ruleId === 0 ? '' : `rule-${hexId(ruleId)}`;
 }
 
+const hexPairs = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
+/** Returns the eight hexadecimal digits of a 32-bit ID. */
 export function hexId(id: number): string {
-  return id.toString(16).padStart(8, '0');
+  // `toString(16)` is several times slower, and every visited link needs this once per commit.
+  return `${hexPairs[id >>> 24]}${hexPairs[(id >>> 16) & 0xff]}${hexPairs[(id >>> 8) & 0xff]}${hexPairs[id & 0xff]}`;
 }
 
 /** Separates the ID of a destination from that of its link's own URL. */
@@ -71,9 +82,12 @@ export function destinationKey(destinationId: number | undefined, linkUrlId = 0)
  * dictionary of a segment then needs a copy of that term for each link.
  */
 export function withDestination(combination: string, key: DestinationKey): string {
-  if (key === undefined) return combination;
   const [profile, country, referrer] = termsOf(combination);
-  return joinTerms([profile, `${country}|${typeof key === 'number' ? hexId(key) : key}`, referrer]);
+  return joinTerms([profile, routeTerm(country, key), referrer]);
+}
+
+export function routeTerm(country: string, key: DestinationKey): string {
+  return key === undefined ? country : `${country}|${typeof key === 'number' ? hexId(key) : key}`;
 }
 
 /** Splits the second term of a combination. The destination is `omitted` if it was dropped, and empty if not recorded. */
@@ -123,6 +137,10 @@ export function needsBound(block: CellBlock): boolean {
 /** Returns the cells with at most 2,600 combinations per quarter hour, plus one per kind, device, scan and country. */
 export function bounded(cells: Cells): Cells {
   return new Map([...cells.entries()].map(([quarter, counts]) => [quarter, boundedCounts(counts)]));
+}
+
+export function boundedList(list: CellList): CellList {
+  return list.length <= keptBefore.referrer ? list : listCells(bounded(addCellList(new Map(), list)));
 }
 
 function boundedCounts(all: Map<string, number>): Map<string, number> {

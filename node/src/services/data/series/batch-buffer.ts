@@ -58,6 +58,8 @@ const batchMaxAgeMs = writerTtlMs - 86_400_000;
 export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>> {
   readonly #format: BatchFormat<Added, Item>;
   readonly #options: BufferOptions;
+  /** Each is called when its item is committed or dropped. */
+  readonly #waiters = new Map<Item, Set<(isCommitted: boolean) => void>>();
   #id: string | undefined;
   #sequence = 0;
   #queues = new Map<ShardId, ShardQueue<Item>>();
@@ -274,7 +276,7 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
     for (const item of items) {
       count += item.count;
       this.#bytes -= item.bytes;
-      for (const waiter of item.waiters) waiter(reason === undefined);
+      this.#waiters.get(item)?.forEach((waiter) => waiter(reason === undefined));
     }
     if (reason === undefined) this.#options.metrics.add('shortlink_node_counts_committed_total', count);
     else if (count > 0) this.#options.metrics.add('shortlink_node_counts_dropped_total', count, { reason });
@@ -284,9 +286,11 @@ export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>
   async #outcomeOf(item: Item, timeoutMs: number): Promise<'committed' | 'buffered'> {
     const { promise, resolve } = Promise.withResolvers<boolean>();
     const cancel = this.#options.timers.after(Math.max(0, timeoutMs), () => resolve(false));
-    item.waiters.add(resolve);
+    const waiters = this.#waiters.get(item) ?? new Set();
+    this.#waiters.set(item, waiters.add(resolve));
     const isCommitted = await promise;
-    item.waiters.delete(resolve);
+    waiters.delete(resolve);
+    if (waiters.size === 0) this.#waiters.delete(item);
     cancel();
     return isCommitted ? 'committed' : 'buffered';
   }

@@ -29,7 +29,7 @@ test.each([
     },
   };
   const buffer = newClickBuffer({ ...fakeDependencies(fake), shards, clock, timers: clock, metrics: noMetrics });
-  buffer.add({ series: 'a', quarter: 1, counts: new Map([['x', 1]]) });
+  buffer.add({ series: 'a', quarter: 1, cells: [{ quarter: 1, profile: 'x', country: '', referrer: '', count: 1 }] });
   expect(buffer.whyHeld).toBeUndefined();
   await clock.advance(10_000);
   expect(buffer.whyHeld).toContain('minFreeBytes');

@@ -40,7 +40,6 @@ const fullBytes = 32 * 1024;
 
 export class PendingSeries implements PendingItem<CountAddition> {
   readonly series: string;
-  readonly waiters = new Set<(isCommitted: boolean) => void>();
   sentAs: readonly BatchId[] = [];
   count = 0;
   bytes = seriesBytes;

@@ -18,8 +18,6 @@ export interface Addition {
 /** Uncommitted additions to one series, which are committed atomically. */
 export interface PendingItem<Added = never> {
   readonly series: string;
-  /** Called with true after the commit, or with false if the additions are dropped. */
-  readonly waiters: Set<(isCommitted: boolean) => void>;
   /** The batches that contained this item: none until it is sent, and more than one after a split or merge. */
   sentAs: readonly BatchId[];
   readonly count: number;

@@ -2,7 +2,6 @@
 // Encodes visit counts by quarter hour and combination (docs/spec/clicks.md). A combination consists of three terms.
 // Each term is stored once, in a dictionary. A cell is then a single number, whose digits are its quarter hour and the
 // positions of its terms. The numbers are sorted and stored as differences, so a cell usually takes one or two bytes.
-import { defined } from '@shortlink/common/assert.ts';
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { addAmount } from '../../../statemachine/rows/add-sums.ts';
@@ -20,14 +19,20 @@ export interface CellBlock {
   readonly bytes: Uint8Array;
 }
 
-/** A cell, with the position of each term in the dictionary. */
-export interface Cell {
+/** A cell. By default, it has the position of each term in the dictionary. */
+export interface Cell<Term = number> {
   quarter: number;
-  profile: number;
-  country: number;
-  referrer: number;
+  profile: Term;
+  country: Term;
+  referrer: Term;
   count: number;
 }
+
+/** The same as `Cells`, in a form that needs far less memory for a few cells. No cell is listed twice. */
+export type CellList = readonly Readonly<Cell<string>>[];
+
+/** A cell as it is stored: its number, and its visits. */
+type NumberedCell = readonly [number: number, count: number];
 
 const formatVersion = 1;
 const separator = '\n';
@@ -47,35 +52,59 @@ export function addCell(cells: Cells, quarter: number, combination: string, coun
   addAmount(counts, combination, count);
 }
 
+export function addCellList(cells: Cells, list: CellList): Cells {
+  for (const { quarter, profile, country, referrer, count } of list)
+    addCell(cells, quarter, joinTerms([profile, country, referrer]), count);
+  return cells;
+}
+
+export function listCells(cells: Cells): CellList {
+  const list: Cell<string>[] = [];
+  for (const [quarter, counts] of cells)
+    for (const [combination, count] of counts) {
+      const [profile, country, referrer] = termsOf(combination);
+      list.push({ quarter, profile, country, referrer, count });
+    }
+  return list;
+}
+
 /** Writes the format version and one dictionary for `all`. Returns a function that writes each of them as a block. */
 export function writeDictionary(
   writer: ByteWriter,
-  all: readonly Cells[],
-): (block: ByteWriter, cells: Cells) => ByteWriter {
-  const combinations = new Map<string, Terms>();
+  all: readonly CellList[],
+): (block: ByteWriter, cells: CellList) => ByteWriter {
+  const profiles = new Map<string, number>();
+  const countries = new Map<string, number>();
+  const referrers = new Map<string, number>();
   for (const cells of all)
-    for (const counts of cells.values())
-      for (const one of counts.keys()) if (!combinations.has(one)) combinations.set(one, termsOf(one));
-  const listed = [...combinations.values()];
-  const positionsOf = (axis: 0 | 1 | 2): ReadonlyMap<string, number> =>
-    new Map([...new Set(listed.map((terms) => terms[axis]))].sort().map((term, i) => [term, i]));
-  const profiles = positionsOf(0);
-  const countries = positionsOf(1);
-  const referrers = positionsOf(2);
-  const dictionary: Dictionary = [[...profiles.keys()], [...countries.keys()], [...referrers.keys()]];
+    for (const { profile, country, referrer } of cells) {
+      profiles.set(profile, 0);
+      countries.set(country, 0);
+      referrers.set(referrer, 0);
+    }
+  const dictionary: Dictionary = [assignPositions(profiles), assignPositions(countries), assignPositions(referrers)];
   writeLists(writer, dictionary);
   const cellNumber = cellNumbering(dictionary);
-  const numberOf = (quarter: number, combination: string): number => {
-    const [profile, country, referrer] = defined(combinations.get(combination), 'a listed combination');
-    return cellNumber(quarter, profiles.get(profile) ?? 0, countries.get(country) ?? 0, referrers.get(referrer) ?? 0);
-  };
   return (block, cells) => {
-    const first = Math.min(...cells.keys());
-    const byNumber = new Map<number, number>();
-    for (const [quarter, counts] of cells)
-      counts.forEach((count, one) => byNumber.set(numberOf(quarter - first, one), count));
-    return writeBlock(block, first, byNumber);
+    const first = cells.reduce((earliest, { quarter }) => Math.min(earliest, quarter), Infinity);
+    const numbered = cells.map(({ quarter, profile, country, referrer, count }): NumberedCell => [
+      cellNumber(
+        quarter - first,
+        profiles.get(profile) ?? 0,
+        countries.get(country) ?? 0,
+        referrers.get(referrer) ?? 0,
+      ),
+      count,
+    ]);
+    return writeBlock(block, first, numbered);
   };
+}
+
+/** Maps each term to its position in sorted order, and returns the terms in that order. */
+function assignPositions(positions: Map<string, number>): string[] {
+  const terms = [...positions.keys()].sort();
+  terms.forEach((term, position) => positions.set(term, position));
+  return terms;
 }
 
 /** Returns the function that combines a quarter hour and the positions of three terms. `scanCells` reverses it. */
@@ -91,11 +120,11 @@ function writeLists(writer: ByteWriter, [profiles, countries, referrers]: Dictio
   return writer.uint8(formatVersion).bytes(lists.finish());
 }
 
-function writeBlock(writer: ByteWriter, first: number, counts: ReadonlyMap<number, number>): ByteWriter {
-  writer.varint(first).varint(counts.size);
+/** Sorts `cells` in place. */
+function writeBlock(writer: ByteWriter, first: number, cells: NumberedCell[]): ByteWriter {
+  writer.varint(first).varint(cells.length);
   let previous = 0;
-  for (const number of [...counts.keys()].sort((a, b) => a - b)) {
-    const count = counts.get(number) ?? 0;
+  for (const [number, count] of cells.sort((a, b) => a[0] - b[0])) {
     writer.varint(2 * (number - previous) + (count === 1 ? 0 : 1));
     if (count !== 1) writer.varint(count);
     previous = number;
@@ -152,7 +181,7 @@ export function mergeBlocks(blocks: readonly CellBlock[]): CellBlock {
     );
     counts.set(number, Math.min(Number.MAX_SAFE_INTEGER, (counts.get(number) ?? 0) + count));
   }
-  return { dictionary, bytes: writeBlock(new ByteWriter(), first, counts).finish() };
+  return { dictionary, bytes: writeBlock(new ByteWriter(), first, [...counts]).finish() };
 }
 
 /** Moves past the dictionary, and returns a function that decodes it on first use. @throws DecodeError */
@@ -214,7 +243,8 @@ export function addBlock(cells: Cells, block: CellBlock): Cells {
 /** `cells` must not be empty. */
 export function encodeClickRow(cells: Cells): Uint8Array {
   const writer = new ByteWriter();
-  return writeDictionary(writer, [cells])(writer, cells).finish();
+  const list = listCells(cells);
+  return writeDictionary(writer, [list])(writer, list).finish();
 }
 
 export function encodeBlockAsRow({ dictionary, bytes }: CellBlock): Uint8Array {

@@ -12,8 +12,8 @@ import { hashOfText } from '../../../statemachine/rows/hash-of-text.ts';
 import { namespaces } from '../../../statemachine/rows/keys.ts';
 import { decodeRecordRow, encodeRecordRow, recordKinds, recordSuffix } from '../../../statemachine/rows/record-row.ts';
 import { seriesRoutingKey } from '../../../statemachine/rows/series-row.ts';
-import { addBlock, skipDictionary, writeDictionary } from './click-cells.ts';
-import type { CellBlock, Cells } from './click-cells.ts';
+import { addBlock, listCells, skipDictionary, writeDictionary } from './click-cells.ts';
+import type { CellBlock, CellList, Cells } from './click-cells.ts';
 
 /** Each shard divides its series into this many partitions. A query reads only the segments of its own series. */
 export const clickPartitions = 64;
@@ -23,9 +23,9 @@ const slotDigits = 14;
 const dayDigits = 7;
 
 /** The visits of one series in one UTC hour. */
-export interface SegmentEntry {
+export interface SegmentEntry<Form = Cells> {
   readonly series: string;
-  readonly cells: Cells;
+  readonly cells: Form;
 }
 
 export interface StoredEntry extends CellBlock {
@@ -65,6 +65,11 @@ export function slotOf(segmentId: string): number {
 }
 
 export function encodeSegment(entries: readonly SegmentEntry[]): Uint8Array {
+  return encodeCellLists(entries.map(({ series, cells }) => ({ series, cells: listCells(cells) })));
+}
+
+/** Like `encodeSegment`, for cells that are already listed. */
+export function encodeCellLists(entries: readonly SegmentEntry<CellList>[]): Uint8Array {
   const writer = new ByteWriter();
   const entry = new ByteWriter();
   const writeBlock = writeDictionary(

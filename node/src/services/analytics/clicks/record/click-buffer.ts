@@ -4,9 +4,9 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import type { ClickReport } from '../../../../core/links/clicks/commands/click-reports.ts';
-import { addCell } from '../../../../core/links/clicks/rows/click-cells.ts';
-import type { Cells } from '../../../../core/links/clicks/rows/click-cells.ts';
-import { encodeSegment, partitionOf } from '../../../../core/links/clicks/rows/click-records.ts';
+import { addCellList, listCells } from '../../../../core/links/clicks/rows/click-cells.ts';
+import type { CellList, Cells } from '../../../../core/links/clicks/rows/click-cells.ts';
+import { encodeCellLists, partitionOf } from '../../../../core/links/clicks/rows/click-records.ts';
 import type { BatchId } from '../../../../core/statemachine/commands/series/add-counts.ts';
 import { commandMaxRows } from '../../../../core/statemachine/commands/series/series-rows.ts';
 import { entriesPerSeriesMax } from '../../../../core/statemachine/rows/click-position.ts';
@@ -15,12 +15,12 @@ import { seriesIdProblem } from '../../../../core/statemachine/rows/series-row.t
 import { BatchBuffer } from '../../../data/series/batch-buffer.ts';
 import type { BufferOptions } from '../../../data/series/batch-buffer.ts';
 import type { Addition, PendingItem } from '../../../data/series/shard-queue.ts';
-import { bounded, countOfCells, quarterMs } from '../../click-storage/combinations.ts';
+import { bounded, boundedList, countOfCells, quarterMs } from '../../click-storage/combinations.ts';
 
 export interface ClickAddition extends Addition {
   readonly quarter: number;
-  /** Visits by combination. */
-  readonly counts: ReadonlyMap<string, number>;
+  /** The visits, which are all in that quarter hour. */
+  readonly cells: CellList;
   /** The visits among them that need an event. */
   readonly report?: Omit<ClickReport, 'id' | 'series'> | undefined;
 }
@@ -43,12 +43,12 @@ const rowsPerReport = Math.ceil(entriesPerSeriesMax / commandMaxRows);
 class PendingClicks implements PendingItem<ClickAddition> {
   readonly series: string;
   readonly partition: number;
-  readonly waiters = new Set<(isCommitted: boolean) => void>();
   sentAs: readonly BatchId[] = [];
   count = 0;
   bytes = itemBytes;
-  cells: Cells = new Map();
   report: ClickReport | undefined;
+  /** Most series get one addition per commit, whose list is kept as it is. Further additions are summed in maps. */
+  #cells: CellList | Cells | undefined;
   readonly #hour: number;
   readonly #options: ClickBufferOptions;
 
@@ -63,6 +63,10 @@ class PendingClicks implements PendingItem<ClickAddition> {
     return this.report === undefined ? 1 : rowsPerReport;
   }
 
+  get cells(): CellList {
+    return this.#cells instanceof Map ? listCells(this.#cells) : (this.#cells ?? []);
+  }
+
   accepts({ quarter, report }: ClickAddition): boolean {
     if (report === undefined || this.report === undefined) return Math.floor(quarter / 4) === this.#hour;
     const { creatorId, externalId, atMs } = this.report;
@@ -71,16 +75,21 @@ class PendingClicks implements PendingItem<ClickAddition> {
     );
   }
 
-  add({ series, quarter, counts, count = 1, report }: ClickAddition): void {
+  add({ series, cells, count = 1, report }: ClickAddition): void {
     const { eventsKeepMs = 0, random } = this.#options;
     if (report !== undefined && eventsKeepMs > 0) {
       const earlier = this.report ?? { ...report, id: clickIdPrefix + toHex(random.bytes(10)), series, count: 0 };
       this.report = { ...earlier, count: earlier.count + report.count };
     }
     this.count += count;
-    for (const [combination, visits] of counts) addCell(this.cells, quarter, combination, visits);
-    if (countOfCells(this.cells) > unboundedCellsMax) this.cells = bounded(this.cells);
-    this.bytes = itemBytes + cellBytes * countOfCells(this.cells);
+    if (this.#cells === undefined && cells.length <= unboundedCellsMax) {
+      this.#cells = cells;
+      this.bytes = itemBytes + cellBytes * cells.length;
+      return;
+    }
+    const sums = addCellList(this.#cells instanceof Map ? this.#cells : addCellList(new Map(), this.cells), cells);
+    this.#cells = countOfCells(sums) > unboundedCellsMax ? bounded(sums) : sums;
+    this.bytes = itemBytes + cellBytes * countOfCells(this.#cells);
   }
 }
 
@@ -104,7 +113,7 @@ export function newClickBuffer(options: ClickBufferOptions): ClickBuffer {
       slotMs: Math.floor(options.clock.nowMs()),
       segments: [...Map.groupBy(items, (item) => item.partition)].map(([partition, group]) => ({
         partition,
-        value: encodeSegment(group.map(({ series, cells }) => ({ series, cells: bounded(cells) }))),
+        value: encodeCellLists(group.map(({ series, cells }) => ({ series, cells: boundedList(cells) }))),
       })),
       events: eventsOf(items),
       coldLookups: [],

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects visits between two commits, by link and combination. The series of creators and of the cluster are derived
-// only when the tally is drained.
-import { addAmount } from '../../../../core/statemachine/rows/add-sums.ts';
+// only when the tally is drained. Under uniform traffic, it holds tens of thousands of links with one visit each. They
+// outlive the young generation, so each link must consist of few and small objects.
+import { termsOf } from '../../../../core/links/clicks/rows/click-cells.ts';
+import type { CellList, Terms } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { CancelTimer } from '../../../../ports/clock.ts';
 import { linkSeries, seriesRevision } from '../../../shared/link-series.ts';
 import { overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
-import { combinationOf, destinationKey, quarterMs, withDestination } from '../../click-storage/combinations.ts';
+import { combinationOf, destinationKey, quarterMs, routeTerm } from '../../click-storage/combinations.ts';
 import type { CountedVisitor, DestinationKey } from '../../click-storage/combinations.ts';
 import { afterFlushDelay } from '../../click-storage/flush-delay.ts';
 import type { FlushTimes } from '../../click-storage/flush-delay.ts';
@@ -18,9 +20,19 @@ interface TallyOptions extends FlushTimes {
   readonly maxBytes: number;
 }
 
+/** The visits to one link that have the same combination and destination. */
+interface Count {
+  /** All counts of a combination share this object. */
+  readonly terms: Terms;
+  readonly destination: DestinationKey;
+  visits: number;
+  /** The link's count with the same combination and another destination. */
+  readonly next: Count | undefined;
+}
+
 interface Tallied extends CountedLink {
-  /** Visits by destination, and by the combination without it. */
-  readonly counts: Map<DestinationKey, Map<string, number>>;
+  /** The counts by combination. A link needs the map only once it has a second combination. */
+  counts: Map<Terms, Count> | Count | undefined;
   visits: number;
   /** The visits by people, if the link reports them, and the time of the first. */
   clicks: { count: number; readonly atMs: number } | undefined;
@@ -33,8 +45,7 @@ export class CombinationTally {
   readonly #options: TallyOptions;
   #links: Tallied[] = [];
   readonly #byCode = new Map<string, Tallied>();
-  /** Maps each combination to itself, so that all links share one copy of the string. */
-  readonly #combinations = new Map<string, string>();
+  readonly #terms = new Map<string, Terms>();
   #quarter = 0;
   #cells = 0;
   #cancelTimer: CancelTimer | undefined;
@@ -52,21 +63,16 @@ export class CombinationTally {
       () => this.#links.length,
       () => this.drain(),
     );
-    const given = combinationOf(visitor, link.ruleId);
-    const combination = this.#combinations.get(given) ?? given;
-    this.#combinations.set(combination, combination);
     const tallied = this.#tallied(link);
-    const key = destinationKey(link.destinationId, link.linkUrlId);
-    let counts = tallied.counts.get(key);
-    if (counts === undefined) tallied.counts.set(key, (counts = new Map()));
-    const before = counts.get(combination) ?? 0;
-    counts.set(combination, before + 1);
+    const terms = this.#termsOf(combinationOf(visitor, link.ruleId));
+    const count = countOf(tallied, terms, destinationKey(link.destinationId, link.linkUrlId));
+    count.visits++;
     tallied.visits++;
     if (link.reportClicks === true && visitor.kind === 'person') {
       tallied.clicks ??= { count: 0, atMs: Math.floor(atMs) };
       tallied.clicks.count++;
     }
-    if (before === 0 && ++this.#cells * bufferBytesPerCell >= this.#options.maxBytes) this.drain();
+    if (count.visits === 1 && ++this.#cells * bufferBytesPerCell >= this.#options.maxBytes) this.drain();
   }
 
   /** Moves all visits to the buffer, and starts their commit. */
@@ -78,22 +84,29 @@ export class CombinationTally {
     const accepted = this.#links.filter((link) => {
       const { creatorId, externalId, clicks, visits: count } = link;
       const report = clicks && { creatorId, externalId, ...clicks };
-      return buffer.add({ series: linkSeries(link), quarter, counts: countsWithDestinations(link), count, report });
+      return buffer.add({ series: linkSeries(link), quarter, cells: cellsOfLink(link, quarter), count, report });
     });
     const summarize = (creatorId: string | undefined, links: readonly Tallied[]): void => {
-      const counts = new Map<string, number>();
-      for (const link of links)
-        for (const own of link.counts.values()) own.forEach((count, one) => addAmount(counts, one, count));
-      buffer.add({ series: overviewSeries(creatorId), quarter, counts, count: 0, isSummary: true });
+      const cells = summedCells(links, quarter);
+      buffer.add({ series: overviewSeries(creatorId), quarter, cells, count: 0, isSummary: true });
     };
     for (const [creatorId, links] of Map.groupBy(accepted, (link) => link.creatorId)) summarize(creatorId, links);
     if (accepted.length > 0) summarize(undefined, accepted);
     this.#links = [];
     this.#byCode.clear();
-    this.#combinations.clear();
+    this.#terms.clear();
     this.#cells = 0;
     this.#cancelTimer = undefined;
     buffer.flush();
+  }
+
+  #termsOf(combination: string): Terms {
+    let terms = this.#terms.get(combination);
+    if (terms === undefined) {
+      terms = termsOf(combination);
+      this.#terms.set(combination, terms);
+    }
+    return terms;
   }
 
   /** A code that was reused, transferred, reset or given another external ID meanwhile gets a second entry. */
@@ -103,15 +116,45 @@ export class CombinationTally {
     const known = this.#byCode.get(code);
     if (known?.createRevision === createRevision && known.creatorId === creatorId && known.externalId === externalId)
       return known;
-    const link = { code, createRevision, creatorId, externalId, counts: new Map(), visits: 0, clicks: undefined };
+    const link = { code, createRevision, creatorId, externalId, counts: undefined, visits: 0, clicks: undefined };
     this.#byCode.set(code, link);
     this.#links.push(link);
     return link;
   }
 }
 
-function countsWithDestinations(link: Tallied): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const [id, own] of link.counts) own.forEach((count, one) => counts.set(withDestination(one, id), count));
-  return counts;
+/** Returns the link's count for a combination and a destination, which is added if it is missing. */
+function countOf(link: Tallied, terms: Terms, destination: DestinationKey): Count {
+  if (link.counts !== undefined && !(link.counts instanceof Map) && link.counts.terms !== terms)
+    link.counts = new Map([[link.counts.terms, link.counts]]);
+  const first = link.counts instanceof Map ? link.counts.get(terms) : link.counts;
+  for (let count = first; count !== undefined; count = count.next) if (count.destination === destination) return count;
+  const added = { terms, destination, visits: 0, next: first };
+  if (link.counts instanceof Map) link.counts.set(terms, added);
+  else link.counts = added;
+  return added;
+}
+
+function countsOf({ counts }: Tallied): Count[] {
+  const all = counts instanceof Map ? [...counts.values()] : counts === undefined ? [] : [counts];
+  for (const { next } of all) if (next !== undefined) all.push(next);
+  return all;
+}
+
+function cellsOfLink(link: Tallied, quarter: number): CellList {
+  return countsOf(link).map(({ terms: [profile, country, referrer], destination, visits }) => ({
+    quarter,
+    profile,
+    country: routeTerm(country, destination),
+    referrer,
+    count: visits,
+  }));
+}
+
+/** Sums the visits to several links, without their destinations. */
+function summedCells(links: readonly Tallied[], quarter: number): CellList {
+  const sums = new Map<Terms, number>();
+  for (const link of links)
+    for (const { terms, visits } of countsOf(link)) sums.set(terms, (sums.get(terms) ?? 0) + visits);
+  return [...sums].map(([[profile, country, referrer], count]) => ({ quarter, profile, country, referrer, count }));
 }
