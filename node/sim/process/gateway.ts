@@ -127,6 +127,7 @@ export class Gateway {
     const known = new LeasedResolver({
       leases,
       versions,
+      pulse: process.pulse,
       cache: linkCache,
       clock,
       reader: store,

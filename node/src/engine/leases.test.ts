@@ -31,7 +31,7 @@ function update(code: string, url: string): Command & { readonly type: 'updateLi
 
 /** Creates a serving thread on a node and warms its cache with the link `a`. */
 async function visitorsAt(cluster: TestCluster, engine: Engine) {
-  const { kv: reader, linkVersions: versions, leaseBoard: leases, clock, random } = engine.deps;
+  const { kv: reader, linkVersions: versions, leaseBoard: leases, pulse, clock, random } = engine.deps;
   const cache = new LinkCache(versions, 1_000_000);
   const timers = { after: () => () => {} };
   const tools = {
@@ -55,14 +55,14 @@ async function visitorsAt(cluster: TestCluster, engine: Engine) {
     return url ?? undefined;
   };
   await follow();
-  const links = new LeasedResolver({ leases, versions, cache, clock, reader });
+  const links = new LeasedResolver({ leases, versions, pulse, cache, clock, reader });
   const urlOf = (resolution: LinkResolution | undefined): string | undefined =>
     resolution?.kind === 'found' ? resolution.url : undefined;
   const now = (code = 'a'): string | undefined => urlOf(links.find(shard, code));
   /** Like `now`, but with an empty cache. */
   const first = (code = 'a'): string | undefined => {
     const empty = new LinkCache(versions, 1_000_000);
-    return urlOf(new LeasedResolver({ leases, versions, cache: empty, clock, reader }).find(shard, code));
+    return urlOf(new LeasedResolver({ leases, versions, pulse, cache: empty, clock, reader }).find(shard, code));
   };
   return { now, first, follow };
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
+import { equalBytes } from '@shortlink/common/bytes.ts';
 import { expect, it, vi } from 'vitest';
 import { changedEngine } from '../../../sim/mutants/changed-engine.ts';
 import { zlibChunkCodec as codec } from '../../adapters/system/zlib-chunk-codec.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
+import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { dedup } from '../../core/statemachine/testing/commands.ts';
 import { newRedirectService } from '../../services/links/visit/redirect.ts';
 import type { Resolution } from '../../services/links/visit/redirect.ts';
@@ -30,7 +32,7 @@ function outcomeOf(resolution: Resolution | undefined): string | undefined {
 
 /** Creates a redirect thread. By default its cache holds nothing, so every redirect reads the link. */
 function redirectThread(chunks: ChunkCluster, { engine, files, cold }: ChunkNode, cacheBytes = 1) {
-  const { kv: reader, linkVersions: versions, leaseBoard: leases, clock, random } = engine.deps;
+  const { kv: reader, linkVersions: versions, leaseBoard: leases, pulse, clock, random } = engine.deps;
   const cache = new LinkCache(versions, cacheBytes);
   const disk = { readMs: 0, nowMs: 0 };
   const local = new LocalChunkReader({
@@ -48,7 +50,7 @@ function redirectThread(chunks: ChunkCluster, { engine, files, cold }: ChunkNode
     onRead: () => {},
     onSlowRead: () => {},
   });
-  const known = new LeasedResolver({ leases, versions, cache, clock, reader, chunks: local });
+  const known = new LeasedResolver({ leases, versions, pulse, cache, clock, reader, chunks: local });
   const barrier = vi.fn<typeof engine.barrier>((...call) => engine.barrier(...call));
   const shards = new ShardsClient({
     engine: changedEngine(engine, { barrier }),
@@ -186,6 +188,34 @@ it('serves no previous state at any stage of a generation (L-I10)', async () => 
       expect(outcomes, stage).toEqual([next, 'gone', 'gone']);
     }
   }
+});
+
+it('reads the shard state again only if entries were applied before or during a lookup (L-I14)', async () => {
+  const { chunks, holder } = await updatedInChunks();
+  const { follow, warm } = redirectThread(chunks, holder);
+  await warm('c0');
+  await follow('c0');
+  const { kv, pulse } = holder.engine.deps;
+  const stateKey = shardStateKey({
+    shard: 1,
+    slot: defined(holder.engine.replicas.byShard.get(1), 'a replica').machine.slot,
+  });
+  const read = kv.getMany.bind(kv);
+  const getMany = vi.spyOn(kv, 'getMany');
+  const readsState = async (): Promise<boolean> => {
+    getMany.mockClear();
+    expect(await follow('c0')).toEqual([next, 'synchronously']);
+    return getMany.mock.calls.some(([, keys]) => keys.some((key) => equalBytes(key, stateKey)));
+  };
+  expect(await readsState()).toBe(false);
+  pulse.notify(1);
+  expect(await readsState()).toBe(true);
+  expect(await readsState()).toBe(false);
+  getMany.mockImplementationOnce((...call) => {
+    pulse.notify(1);
+    return read(...call);
+  });
+  expect(await readsState()).toBe(true);
 });
 
 it("does not serve a link from its previous shard's chunks after a split", async () => {

@@ -270,8 +270,9 @@ export class ShardMachine implements Machine {
 
   written(): void {
     const { linkVersions, pulse, scope } = this.#options;
-    for (const code of this.#touchedCodes) linkVersions.increment(scope.shard, code);
+    // L-I14: A thread that sees a link's new version must also see the pulse, or it could miss a new generation.
     pulse.notify(scope.shard);
+    for (const code of this.#touchedCodes) linkVersions.increment(scope.shard, code);
     this.#writtenIndex = this.#state.appliedIndex;
     this.#touchedCodes = [];
   }

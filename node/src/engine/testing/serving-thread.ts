@@ -13,10 +13,10 @@ const urlOf = (link: LinkResolution | undefined): string | undefined =>
 
 /** Returns a redirect thread of a node. `cached` is what it serves under its lease. */
 export function servingThread(cluster: TestCluster, engine: Engine) {
-  const { kv: reader, linkVersions: versions, leaseBoard: leases, clock } = engine.deps;
+  const { kv: reader, linkVersions: versions, leaseBoard: leases, pulse, clock } = engine.deps;
   const cache = new LinkCache(versions, 100_000);
   const shards = new ShardsClient({ ...engine.deps, engine, reader, coldTier: noColdTier, linkCache: cache });
-  const known = new LeasedResolver({ leases, versions, cache, clock, reader });
+  const known = new LeasedResolver({ leases, versions, pulse, cache, clock, reader });
   const follow = async (code: string): Promise<string | undefined> => {
     let url: string | undefined;
     void shards

@@ -17,6 +17,7 @@ import { RemoteEngine } from '../../engine/client/remote-engine.ts';
 import { ShardsClient } from '../../engine/client/shards-client.ts';
 import { LeaseBoard } from '../../engine/contract/lease-board.ts';
 import { LinkVersions } from '../../engine/contract/link-versions.ts';
+import { ShardSignal } from '../../engine/contract/shard-signal.ts';
 import { LeasedResolver } from '../../engine/links/cache/leased-resolver.ts';
 import { LinkCache } from '../../engine/links/cache/link-cache.ts';
 import { noColdTier } from '../../ports/cold-tier.ts';
@@ -119,11 +120,12 @@ function openReaders(engine: RemoteEngine) {
   const versions = new LinkVersions(shares.linkVersions);
   const cache = cacheBytes === 0 ? undefined : new LinkCache(versions, cacheBytes);
   const leases = new LeaseBoard(shares.leases);
+  const pulse = new ShardSignal(shares.pulse);
   const reader = attachReader(shares.handle);
   const cold = coldPort && new RemoteColdTier(portChannel(coldPort), atOnce, callTime);
   const local = cold && parts.use(openLocalChunks(config.data.dir, reader, cold, metrics));
   const known =
-    cache && new LeasedResolver({ leases, versions, cache, clock: systemClock, reader, chunks: local?.chunks });
+    cache && new LeasedResolver({ leases, versions, pulse, cache, clock: systemClock, reader, chunks: local?.chunks });
   const shards = new ShardsClient({
     engine,
     clock: systemClock,

@@ -8,6 +8,7 @@ import type { KvReader } from '../../../ports/kv-engine.ts';
 import { expiryClockMs, firstGatewaySlot } from '../../contract/lease-board.ts';
 import type { LeaseBoard } from '../../contract/lease-board.ts';
 import type { LinkVersions } from '../../contract/link-versions.ts';
+import type { ShardSignal } from '../../contract/shard-signal.ts';
 import type { LinkCache } from './link-cache.ts';
 import type { LocalChunkReader } from './local-chunk-reader.ts';
 import { LocalLinkReader } from './local-link-reader.ts';
@@ -15,6 +16,7 @@ import { LocalLinkReader } from './local-link-reader.ts';
 export interface LeasedResolverOptions {
   readonly leases: LeaseBoard;
   readonly versions: LinkVersions;
+  readonly pulse: ShardSignal;
   readonly cache: LinkCache;
   readonly clock: Clock;
   /** The local database. */
@@ -32,7 +34,7 @@ export class LeasedResolver {
 
   constructor(options: LeasedResolverOptions) {
     this.#options = options;
-    this.#rows = new LocalLinkReader(options.reader, options.chunks);
+    this.#rows = new LocalLinkReader(options.reader, options.pulse, options.chunks);
   }
 
   /**

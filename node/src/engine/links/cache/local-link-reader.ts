@@ -1,24 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { ShardId } from '@shortlink/common/ids.ts';
 import { isLive, resolutionOf } from '../../../core/links/reads/resolution.ts';
 import type { LinkResolution } from '../../../core/links/reads/resolution.ts';
 import { decodeLinkRow } from '../../../core/links/rows/link-row.ts';
 import { generationKey, linkSuffix, namespaces } from '../../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
+import type { ShardSignal } from '../../contract/shard-signal.ts';
 import type { LocalChunkReader } from './local-chunk-reader.ts';
 import { ShardStates } from './shard-states.ts';
 
 /**
  * Reads a link synchronously on a serving thread. One RocksDB call looks up the link in the shard's last known
  * generations. It then fetches the shard state row, which confirms that those generations are still current, and names
- * the chunk set that holds all older rows.
+ * the chunk set that holds all older rows. That row is skipped if the replica has applied nothing since it was last
+ * fetched (L-I14).
  */
 export class LocalLinkReader {
   readonly #reader: KvReader;
   readonly #chunks: LocalChunkReader | undefined;
   readonly #states: ShardStates;
+  readonly #pulse: ShardSignal;
+  /** The pulse of each shard just before its state row was last fetched. */
+  readonly #fetchedAt = new Map<ShardId, number>();
 
-  constructor(reader: KvReader, chunks: LocalChunkReader | undefined) {
+  constructor(reader: KvReader, pulse: ShardSignal, chunks: LocalChunkReader | undefined) {
+    this.#pulse = pulse;
     this.#reader = reader;
     this.#chunks = chunks;
     this.#states = new ShardStates(reader);
@@ -32,12 +39,19 @@ export class LocalLinkReader {
     for (let round = 0; known !== undefined && round < 2; round++) {
       const { generations } = known.state;
       const keys = generations.map(({ id }) => generationKey(namespaces.link, scope, id, suffix));
-      const rows = this.#reader.getMany('state', [...keys, known.key]);
-      const stateRow = rows[keys.length];
-      if (stateRow === undefined) return undefined;
-      known = this.#states.renewed(known, stateRow);
+      const pulse = this.#pulse.at(scope.shard);
+      const isQuiet = pulse === this.#fetchedAt.get(scope.shard);
+      const rows = this.#reader.getMany('state', isQuiet ? keys : [...keys, known.key]);
+      if (isQuiet) {
+        if (this.#pulse.at(scope.shard) !== pulse) continue;
+      } else {
+        const stateRow = rows.pop();
+        if (stateRow === undefined) return undefined;
+        known = this.#states.renewed(known, stateRow);
+        this.#fetchedAt.set(scope.shard, pulse);
+        if (!known.state.generations.every(({ id }, i) => id === generations[i]?.id)) continue;
+      }
       const { generations: current, chunkSetVersion: version } = known.state;
-      if (!current.every(({ id }, i) => id === generations[i]?.id)) continue;
       const hot = rows.find((row, i) => i < current.length && row !== undefined);
       return resolve(code, hot ?? (version === 0 ? undefined : this.#chunks?.find(scope, version, suffix)));
     }
