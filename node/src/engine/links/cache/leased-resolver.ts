@@ -73,7 +73,7 @@ export class LeasedResolver {
     const resolution = this.#rows.find({ shard, slot }, code);
     if (resolution === undefined || versions.isChanging(stamp.bucket)) return undefined;
     cache.missed();
-    cache.put(code, stamp, { slot, resolution });
+    cache.offer(code, stamp, { slot, resolution });
     return resolution;
   }
 }

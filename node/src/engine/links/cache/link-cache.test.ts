@@ -102,6 +102,22 @@ it('stays within its byte limit and keeps frequently used entries', () => {
   expect(cache.find('cold9999', view)?.kind).toBe('found');
 });
 
+it('stores an offered link at once if there is space, and otherwise at its second visit or after a change', () => {
+  const { versions, cache, keep } = cached(30_000);
+  const isStoredAfterOffer = (code: string): boolean => {
+    cache.offer(code, cache.stamp(shard, code), { slot: view.slot, resolution: found('https://a.example/') });
+    return cache.has(code, view);
+  };
+  expect(isStoredAfterOffer('early')).toBe(true);
+  for (let i = 0; i < 1000; i++) keep(`filler${i}`, found('https://filler.example/'));
+  expect(isStoredAfterOffer('late')).toBe(false);
+  expect(isStoredAfterOffer('late')).toBe(true);
+  for (let i = 0; i < 5000; i++) isStoredAfterOffer(`once${i}`);
+  expect(cache.has('late', view)).toBe(true);
+  versions.increment(shard, utf8('late'));
+  expect(isStoredAfterOffer('late')).toBe(true);
+});
+
 it('caches a "not found" result until the link is created, or until the slot or chunk set changes', () => {
   const { versions, cache } = cached();
   cache.putAbsent('none', cache.stamp(shard, 'none'), view);

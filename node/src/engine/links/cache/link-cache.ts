@@ -95,10 +95,7 @@ export class LinkCache {
 
   /** Returns whether the code has a valid entry of any kind, for any chunk set. It counts neither hits nor misses. */
   has(code: string, view: Pick<ReadView, 'slot'>): boolean {
-    return [this.#links, this.#absent].some((entries) => {
-      const entry = entries.get(code);
-      return entry !== undefined && this.#readIsValid(entry, view);
-    });
+    return this.#readIsValid(this.#links.get(code), view) || this.#readIsValid(this.#absent.get(code), view);
   }
 
   /** Counts a miss for a code that `findLink` did not find, but that was then read from storage. */
@@ -120,6 +117,11 @@ export class LinkCache {
     );
   }
 
+  /** Like `put`, for a link that is cheap to read again. A full cache stores it only at its second recent visit. */
+  offer(code: string, stamp: LinkStamp, entry: Entry): void {
+    if (this.#links.admits(code)) this.put(code, stamp, entry);
+  }
+
   /** Like `put`, for a code that has never existed. */
   putAbsent(code: string, stamp: LinkStamp, view: Pick<ReadView, 'slot' | 'chunkSetVersion'>): void {
     this.#absent.set(code, (writer) => void writeValidity(writer, stamp, view.slot).varint(view.chunkSetVersion));
@@ -134,8 +136,8 @@ export class LinkCache {
   }
 
   /** Reads what `writeValidity` wrote, and returns whether the entry is still valid. */
-  #readIsValid(entry: ByteReader, view: Pick<ReadView, 'slot'>): boolean {
-    return entry.varint() === view.slot && this.#versions.at(entry.varint()) === (entry.uint32() | 0);
+  #readIsValid(entry: ByteReader | undefined, view: Pick<ReadView, 'slot'>): boolean {
+    return entry?.varint() === view.slot && this.#versions.at(entry.varint()) === (entry.uint32() | 0);
   }
 }
 

@@ -4,7 +4,8 @@ import { ByteWriter, varintSize } from '@shortlink/common/byte-writer.ts';
 
 /** The number of index slots in which a key can be. It bounds the cost of a lookup, whichever keys clients choose. */
 const ways = 8;
-const slotBytes = Uint16Array.BYTES_PER_ELEMENT + Float64Array.BYTES_PER_ELEMENT;
+/** A tag, a position, and an entry of the doorkeeper. */
+const slotBytes = Uint16Array.BYTES_PER_ELEMENT + Float64Array.BYTES_PER_ELEMENT + Uint8Array.BYTES_PER_ELEMENT;
 /** A record that is used when it is older than this fraction of the ring is moved to the front. */
 const renewalAge = 3 / 4;
 /** Set in a slot's tag if its record has been used since a key was last added to the slot's set. */
@@ -26,6 +27,8 @@ export class RecordRing {
   /** Part of the hash of each slot's key and `usedBit`, or 0 if the slot is empty. */
   readonly #tags: Uint16Array;
   readonly #positions: Float64Array;
+  /** The doorkeeper: one byte of the hash of keys that `admits` recently rejected. */
+  readonly #rejected: Uint8Array;
   readonly #writer = new ByteWriter();
   /** The position of the next record. It starts at the ring's length, so that empty slots appear oldest. */
   #head: number;
@@ -36,6 +39,7 @@ export class RecordRing {
     this.#maxBytes = maxBytes;
     this.#tags = new Uint16Array(slots);
     this.#positions = new Float64Array(slots);
+    this.#rejected = new Uint8Array(slots);
     this.#ring = new Uint8Array(Math.max(1, Math.floor(maxBytes) - slots * slotBytes));
     this.#head = this.#ring.length;
   }
@@ -61,6 +65,20 @@ export class RecordRing {
     if (reader.varint() !== key.length) return undefined;
     for (let i = 0; i < key.length; i++) if (reader.varint() !== key.charCodeAt(i)) return undefined;
     return reader;
+  }
+
+  /**
+   * Returns whether a key is worth storing. Once the ring is full, a new key is admitted only at its second recent
+   * request, like with the doorkeeper of TinyLFU, so that keys which are requested once evict nothing.
+   */
+  admits(key: string): boolean {
+    if (this.#head < 2 * this.#ring.length) return true;
+    const hash = hashOf(key);
+    const at = hash % this.#rejected.length;
+    const fingerprint = hash >>> 23 || 1;
+    if (this.#rejected[at] === fingerprint || this.#find(hash) !== undefined) return true;
+    this.#rejected[at] = fingerprint;
+    return false;
   }
 
   /** Replaces the key's value with what `write` writes. A record that is larger than the ring is not stored. */
