@@ -3,5 +3,4 @@
 // `keepHeapSmall` would otherwise cause frequent garbage collections in all later files.
 import { setFlagsFromString } from 'node:v8';
 
-setFlagsFromString('--semi-space-growth-factor=2');
 setFlagsFromString('--heap-growing-percent=0');
