@@ -172,7 +172,7 @@ function mayHaveExecuted({ isConnectionRefused, isRejected }: Extract<Reply, Fai
 async function attempt(
   api: Api,
   endpoint: string,
-  { path, headers, ...init }: ApiRequest & { readonly signal: AbortSignal },
+  { path, headers, body, ...init }: ApiRequest & { readonly signal: AbortSignal },
   hinted: HintedAttempt,
 ): Promise<Reply> {
   const url = `${endpoint.replace(/\/$/, '')}${path}`;
@@ -185,6 +185,8 @@ async function attempt(
     const send = async (hint: object): Promise<Response> =>
       fetch(url, {
         ...init,
+        // `fetch` would copy a text several times to encode it.
+        body: body === undefined ? null : Buffer.from(body),
         redirect: 'error',
         headers: { accept: 'application/json', ...authorization, ...team, ...ack, ...headers, ...hint },
       });
