@@ -7,8 +7,6 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import type { ImportSummary } from '@shortlink/importer/run-import.ts';
-import { checkHost } from '../../services/links/fields/link-domains.ts';
-import { asServiceError } from '../../services/shared/result-errors.ts';
 import { confirm } from '../output/preview.ts';
 import { printWarnings } from '../output/print-warnings.ts';
 import { importOnce, withImportFile } from './import-client.ts';
@@ -60,6 +58,9 @@ async function ownerOf({ api, owners }: Cluster, text: string | undefined): Prom
 /** Adding a domain again would reset its settings. @throws CliError */
 async function missingDomains({ api, hosts }: Cluster): Promise<readonly string[]> {
   if (hosts.length === 0) return [];
+  // These modules load much of a node's code.
+  const { checkHost } = await import('../../services/links/fields/link-domains.ts');
+  const { asServiceError } = await import('../../services/shared/result-errors.ts');
   const known = (await api.listDomains()).domains.flatMap((domain) => [domain.name, ...hostsOf(domain)]);
   try {
     return [...new Set(hosts.map((host) => checkHost(host, 'domain')))].filter((name) => !known.includes(name));

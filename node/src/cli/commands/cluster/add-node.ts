@@ -12,7 +12,8 @@ import { readCluster } from '../../client/read-cluster.ts';
 import { renderConfig } from '../../dev/layout.ts';
 import type { GivenOptions } from '../../dev/layout.ts';
 import { createNodes, existingNodes } from '../../dev/node-directories.ts';
-import { readSettings, settingsFlag } from '../../dev/settings-flag.ts';
+import { readSettings } from '../../dev/read-settings.ts';
+import { settingsFlag } from '../../dev/settings-flag.ts';
 import { printResult } from '../../output/print-result.ts';
 
 const flags = {

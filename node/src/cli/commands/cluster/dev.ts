@@ -13,10 +13,11 @@ import type { GivenOptions } from '../../dev/layout.ts';
 import { withMemoryShares } from '../../dev/memory-share.ts';
 import { existingNodes, planNodes, writeNode } from '../../dev/node-directories.ts';
 import type { DevNode } from '../../dev/node-directories.ts';
+import { readSettings } from '../../dev/read-settings.ts';
 import { parseRegions } from '../../dev/regions-flag.ts';
 import { withResp } from '../../dev/resp.ts';
 import { runNodes } from '../../dev/run-nodes.ts';
-import { readSettings, settingsFlag } from '../../dev/settings-flag.ts';
+import { settingsFlag } from '../../dev/settings-flag.ts';
 import { startableNodes } from '../../dev/startable-nodes.ts';
 
 const flags = {

@@ -15,7 +15,8 @@ import { devMaxNodes, sharesObjects } from '../../dev/layout.ts';
 import type { GivenOptions } from '../../dev/layout.ts';
 import { existingNodes, planNodes, savedConfig, writeNode } from '../../dev/node-directories.ts';
 import type { PlannedNode } from '../../dev/node-directories.ts';
-import { readSettings, settingsFlag } from '../../dev/settings-flag.ts';
+import { readSettings } from '../../dev/read-settings.ts';
+import { settingsFlag } from '../../dev/settings-flag.ts';
 import { hasAuthentication, warnOfMissingProtections } from '../../object-store/missing-protections.ts';
 import { rebuildChoice, rebuildFlags } from '../../object-store/rebuild-flags.ts';
 import {
