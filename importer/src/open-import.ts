@@ -125,7 +125,7 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
     let count = 0;
     for await (const batch of rows(counted(file, onRead))) {
       count += batch.length;
-      if (context.dateOrder === undefined && batch.some((row) => datesOf(row).some(isAmbiguousDate)))
+      if (context.dateOrder === undefined && batch.some(hasAmbiguousDate))
         context.dateOrder = (await (scanned ??= scanDateOrder(rows(file)))) ?? product.dateOrder;
       yield flatMapped(batch, (row) =>
         linksWithFallback(withSubpaths(checkWildcards(translate?.(row, options, headings) ?? row)), context),
@@ -148,9 +148,11 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
 
 /** People write local times in spreadsheets, whereas databases and APIs store UTC. @throws ImportError */
 function zonesOf(format: FileFormat, { timeZone }: ReadOptions, notices: Notices): RowContext['zoneOf'] {
-  const zone = new TimeZone(timeZone);
+  // Loading the time zone data is slow, so only a name that the user gave is checked in advance.
+  let zone = timeZone ? new TimeZone(timeZone) : undefined;
   return (precision) => {
     if (precision === 'clock' && format !== 'csv' && format !== 'xlsx' && !timeZone) return undefined;
+    zone ??= new TimeZone(undefined);
     if (!timeZone)
       notices.add(advised(`start and end dates were read in the time zone ${zone.name}`, 'timeZone', 'to override'));
     return zone;
@@ -372,7 +374,11 @@ async function* readByLine(
 }
 
 function datesOf({ fields }: SourceRow): readonly string[] {
-  return [fields?.createdAt, fields?.expiresAt, fields?.validFrom].filter((text) => text !== undefined);
+  return [fields?.createdAt ?? '', fields?.expiresAt ?? '', fields?.validFrom ?? ''];
+}
+
+function hasAmbiguousDate(row: SourceRow): boolean {
+  return datesOf(row).some(isAmbiguousDate);
 }
 
 /** One date with a day above 12 decides the order of all. */

@@ -361,6 +361,8 @@ function reportOf(
   const { host, warnings = [] } = row.link !== undefined && isImported(status) ? row : {};
   if (host !== undefined && (hosts.has(host) || hosts.size < hostsMax)) hosts.set(host, (hosts.get(host) ?? 0) + 1);
   const guesses = (row.link && row.guesses?.messages) ?? [];
+  if (row.link !== undefined && result.message === undefined && warnings.length + guesses.length === 0)
+    return undefined;
   const own = row.link === undefined ? row.message : messageOf(result, row.link);
   const message = describe([own, status === 'exists' ? [] : warnings, guesses], wording);
   if (message === '') return undefined;

@@ -52,13 +52,15 @@ export function choicesIn(headings: readonly string[], options: ReadOptions): Ch
 function mapColumns(names: readonly string[], chosen: Mapping, isCampaign: boolean): Mapping {
   const mapping: Partial<Record<Field, number>> = { ...chosen };
   for (const field of fields) {
-    const used = Object.values(mapping);
     const mayBeVague = isCampaign && (field === 'code' || field === 'shortUrl');
-    const accepted = (headingsOf.get(field) ?? []).filter((name) => !mayBeVague || !isVagueName(name));
-    const indexes = accepted.map((name) => names.indexOf(name));
-    const index = mapping[field] ?? indexes.find((one) => one >= 0 && !used.includes(one)) ?? -1;
+    const isFree = (name: string): boolean =>
+      names.includes(name) &&
+      !(mayBeVague && isVagueName(name)) &&
+      !Object.values(mapping).includes(names.indexOf(name));
+    const heading = headingsOf.get(field)?.find(isFree);
+    const index = mapping[field] ?? (heading === undefined ? -1 : names.indexOf(heading));
     if (index >= 0) mapping[field] = index;
-    else delete mapping[field];
+    else if (field in mapping) delete mapping[field];
   }
   return mapping;
 }
@@ -101,8 +103,8 @@ const ownHeadings = [
 const restrictingFields = Object.keys(restrictions) as readonly (keyof typeof restrictions)[];
 const flagFields = new Set<Field>(['password', 'deleted', 'banned', 'disabled', 'expired', ...booleanRestrictionNames]);
 
-/** A restriction must not be lost because it is in a second column, or in one with an unusual heading. */
-export function columnsOf(headings: readonly string[], choices: Choices): Columns {
+/** Finds the column of each field by the headings. `repeated` is a column that is neither imported nor reported. */
+export function readHeadings(headings: readonly string[], choices: Choices) {
   const { chosen, ignored } = choices;
   const names = headings.map((heading, i) => (ignored.includes(i) ? '' : normalizeHeading(heading)));
   const isOwnExport = ownHeadings.some((list) => list.every((heading) => headings.includes(heading)));
@@ -113,6 +115,13 @@ export function columnsOf(headings: readonly string[], choices: Choices): Column
     !(field in chosen) && !Object.values(chosen).includes(index);
   const implied = Object.fromEntries(Object.entries(isCampaign ? impliedUtmColumns(names) : {}).filter(isOpen));
   const mapping = mapColumns(names, { ...(repeated !== -1 && { shortUrl: -1 }), ...implied, ...chosen }, isCampaign);
+  return { names, mapping, repeated, isOwnExport, isCampaign, implied };
+}
+
+/** A restriction must not be lost because it is in a second column, or in one with an unusual heading. */
+export function columnsOf(headings: readonly string[], choices: Choices): Columns {
+  const { chosen, ignored } = choices;
+  const { names, mapping, repeated, isOwnExport, isCampaign, implied } = readHeadings(headings, choices);
   const taken = new Set([...Object.values(mapping), repeated, headings.indexOf(originalsHeading)]);
   const isDecided = nameFields.some((field) => chosen[field] !== undefined);
   const hasName = nameFields.some((field) => mapping[field] !== undefined);
@@ -227,33 +236,39 @@ export function noPasswordNotice(headings: readonly string[], index: number, cel
 /** Of several columns for one field, the stricter flag or status applies. Dates, counts and hashes must be equal. */
 function fieldsOf(
   cells: readonly string[],
-  { headings, used, secrets }: Columns,
+  columns: Columns,
   notices: Notices,
 ): { readonly values: Partial<Record<Field, string>>; readonly conflict: Problem | undefined } {
   const values: Partial<Record<Field, string>> = {};
   let conflict: Problem | undefined;
-  const isPassword = (index: number, cell: string): boolean => {
-    if (!secrets.includes(index)) return isSet(cell);
-    // Kutt's API has a boolean in place of the password.
-    const isAbsent = /^(?:false|-)$/i.test(cell);
-    if (isAbsent) notices.add(noPasswordNotice(headings, index, cell));
-    return !isAbsent;
-  };
-  for (const { field, index } of used) {
+  for (const { field, index } of columns.used) {
     const cell = cellAt(cells, index);
-    if (cell === '' || (field === 'password' && !isPassword(index, cell))) continue;
+    if (cell === '' || (field === 'password' && !isPassword(cell, index, columns, notices))) continue;
     const earlier = values[field];
     if (field === 'status' || field === 'enabled') values[field] = stricterStatus(earlier ?? cell, cell);
     else if (!isSet(earlier)) values[field] = cell;
     else if (isSet(cell) && cell !== earlier && !flagFields.has(field)) {
-      const source = used.find((one) => one.field === field && cells[one.index] === earlier);
-      const both = [source?.index ?? -1, index];
-      const labels = both.map((i) => labelOf(headings, i)).join(' and ');
-      conflict ??= withAnswers(
-        `the columns ${labels} differ`,
-        both.map((i) => ignoring(headings, i)),
-      );
+      conflict ??= conflictOf(cells, { field, index }, columns);
     }
   }
   return { values, conflict };
+}
+
+function isPassword(cell: string, index: number, { headings, secrets }: Columns, notices: Notices): boolean {
+  if (!secrets.includes(index)) return isSet(cell);
+  // Kutt's API has a boolean in place of the password.
+  const isAbsent = /^(?:false|-)$/i.test(cell);
+  if (isAbsent) notices.add(noPasswordNotice(headings, index, cell));
+  return !isAbsent;
+}
+
+/** Names the first column of the field that has a value, and the later one that contradicts it. */
+function conflictOf(cells: readonly string[], later: UsedColumn, { headings, used }: Columns): Problem {
+  const first = used.find(({ field, index }) => field === later.field && isSet(cells[index]));
+  const both = [first?.index ?? -1, later.index];
+  const labels = both.map((i) => labelOf(headings, i)).join(' and ');
+  return withAnswers(
+    `the columns ${labels} differ`,
+    both.map((i) => ignoring(headings, i)),
+  );
 }

@@ -19,7 +19,7 @@ export function orderOf(text: string): DateOrder | undefined {
 
 /** Whether the text could be day/month or month/day. */
 export function isAmbiguousDate(text: string): boolean {
-  return numeric.test(text.trim()) && parseDate(text, undefined) === 'ambiguous';
+  return text !== '' && numeric.test(text.trim()) && parseDate(text, undefined) === 'ambiguous';
 }
 
 /** Returns milliseconds since 1970, or undefined if the text is not a date. */
@@ -32,7 +32,7 @@ export function parseDate(text: string, order: DateOrder | undefined): number | 
   const time = clock.exec(text);
   const parts = dateParts(text.slice(0, time?.index).trim(), order);
   if (parts === undefined || parts === 'ambiguous') return parts;
-  const [year, month, day] = parts;
+  const { year, month, day } = parts;
   const date = new Date(Date.UTC(year < 100 ? year + (year < 70 ? 2000 : 1900) : year, month - 1, day));
   const timeMs = time === null ? 0 : timeOfDayMs(time);
   const ms = date.getTime() + (timeMs ?? Number.NaN);
@@ -49,25 +49,30 @@ export function precisionOf(text: string): 'day' | 'clock' | 'instant' {
   return /Z|UTC|GMT|[+-]\d/i.test(time) ? 'instant' : 'clock';
 }
 
-function dateParts(
-  text: string,
-  order: DateOrder | undefined,
-): readonly [number, number, number] | 'ambiguous' | undefined {
+interface DateParts {
+  readonly year: number;
+  readonly month: number;
+  readonly day: number;
+}
+
+function dateParts(text: string, order: DateOrder | undefined): DateParts | 'ambiguous' | undefined {
   const iso = /^(\d{4})[/.-](\d{1,2})[/.-](\d{1,2})$/.exec(text) ?? /^(\d{4})(\d\d)(\d\d)$/.exec(text);
-  if (iso !== null) return [Number(iso[1]), Number(iso[2]), Number(iso[3])];
+  if (iso !== null) return { year: Number(iso[1]), month: Number(iso[2]), day: Number(iso[3]) };
   const [whole, first, separator, second, year] = numeric.exec(text) ?? [];
   if (whole === text) {
     // No locale puts the month first in a date with periods.
     const known = order ?? orderOf(text) ?? (separator === '.' || Number(first) === Number(second) ? 'dmy' : undefined);
     if (known === undefined) return 'ambiguous';
     return known === 'dmy'
-      ? [Number(year), Number(second), Number(first)]
-      : [Number(year), Number(first), Number(second)];
+      ? { year: Number(year), month: Number(second), day: Number(first) }
+      : { year: Number(year), month: Number(first), day: Number(second) };
   }
   const month = months.findIndex((name) => text.toLowerCase().includes(name)) + 1;
   const [one, other, extra] = text.match(/\d+/g) ?? [];
   const [day, namedYear] = one?.length === 4 ? [other, one] : [one, other];
-  return month > 0 && other !== undefined && extra === undefined ? [Number(namedYear), month, Number(day)] : undefined;
+  return month > 0 && other !== undefined && extra === undefined
+    ? { year: Number(namedYear), month, day: Number(day) }
+    : undefined;
 }
 
 function timeOfDayMs([, hour, minute, second = '0', half, sign, zoneHours = '0', zoneMinutes = '0']: RegExpExecArray):

@@ -104,13 +104,7 @@ export function guarded(text: string): string {
 }
 
 export function csvLine(values: readonly (string | number | boolean | null | undefined)[]): string {
-  let line = '';
-  for (let i = 0; i < values.length; i++) {
-    const value = values[i] ?? '';
-    if (i > 0) line += ',';
-    if (value !== '') line += csvCell(String(value));
-  }
-  return `${line}\r\n`;
+  return `${values.map((value) => (value === undefined || value === null ? '' : csvCell(String(value)))).join(',')}\r\n`;
 }
 
 /** Removes the two ways of protecting text from a spreadsheet: `'=text` and `="007"`. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the separator and the header of a CSV file or worksheet, and turns the rows below it into fields.
-import { choicesIn, columnsOf, isUsed, noPasswordNotice, restrictingColumns, rowOf } from '../columns/columns.ts';
+import { choicesIn, isUsed, noPasswordNotice, readHeadings, restrictingColumns, rowOf } from '../columns/columns.ts';
 import { inferColumns } from '../columns/infer-columns.ts';
 import type { InferredColumns } from '../columns/infer-columns.ts';
 import { readMarker, repeatedMarkers } from '../columns/null-markers.ts';
@@ -57,7 +57,7 @@ export function findLayout(head: readonly TableRow[], options: ReadOptions): Lay
   const candidates = filled
     .filter((row) => !hasLink(row) && row.line < (links[2]?.line ?? Infinity))
     .map(({ line, cells }) => {
-      const { mapping } = columnsOf(cells, choicesIn(cells, { columns: Object.fromEntries(named) }));
+      const { mapping } = readHeadings(cells, choicesIn(cells, { columns: Object.fromEntries(named) }));
       const known = Object.keys(mapping).length;
       const isHeader = known > 1 || utmFields.some((field) => field in mapping);
       return { line, cells, known, isHeader, hasUrl: mapping.url !== undefined };
@@ -261,8 +261,9 @@ function isBlank(text: string, index: number, layout: Layout): boolean {
 
 /** In a column that is imported, `#N/A` is a failed lookup, not an absent value. */
 function valueOf(text: string, index: number, layout: Layout): string {
+  if (!isNullLiteral(text)) return text;
   const isError = isFormulaError(text) && isUsed(layout, index);
-  return isError || deniesAccess(text, index, layout) ? text : withoutNull(text);
+  return isError || deniesAccess(text, index, layout) ? text : '';
 }
 
 function isTotal(cells: readonly string[], { mapping }: Layout): boolean {
@@ -273,7 +274,7 @@ function isTotal(cells: readonly string[], { mapping }: Layout): boolean {
 
 /** "None" is Python's absent value, but under a heading such as "Access" or "Enabled", it withholds the link. */
 function deniesAccess(text: string, index: number, { unused, mapping }: Layout): boolean {
-  if (!isNullLiteral(text) || !isDenial(text)) return false;
+  if (!isDenial(text)) return false;
   const isState = index === mapping.status || index === mapping.enabled;
   return isState || unused.some((column) => column.index === index && column.mayRestrict?.(text) === true);
 }

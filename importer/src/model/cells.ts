@@ -21,9 +21,11 @@ export function isNull(text = ''): boolean {
   return text === '' || /^(?:-|null|none|n\/a|nan|never|\\n|000[01]-0[01]-0[01].*)$/i.test(text);
 }
 
+const nullLiterals = ['null', 'NULL', '(null)', '\\N', 'undefined', 'None', 'NaN', 'nan', 'N/A', '#N/A'];
+
 /** Matches what programs write for an absent value in a format that has no other way to say so. */
 export function isNullLiteral(text: string): boolean {
-  return text.length <= 'undefined'.length && /^(?:null|NULL|\(null\)|\\N|undefined|None|NaN|nan|#?N\/A)$/.test(text);
+  return nullLiterals.includes(text);
 }
 
 export function isAbsoluteUrl(text: string): boolean {
@@ -108,7 +110,7 @@ export function tagsOf(text: string | undefined): string[] | undefined {
     return typeof name === 'string' || typeof name === 'number' ? [String(name)] : [];
   });
   // Python writes a list with single quotes.
-  const list = /^\['.*'\]$/s.test(text) ? text.slice(2, -2).replaceAll(/',\s*'/g, ',') : text;
+  const list = text.startsWith('[') && /^\['.*'\]$/s.test(text) ? text.slice(2, -2).replaceAll(/',\s*'/g, ',') : text;
   const tags = (items ?? list.split(list.includes(',') ? ',' : /[|;]/)).map((tag) => tag.trim());
   return tags.filter((tag) => tag !== '');
 }

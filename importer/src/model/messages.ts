@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the importer tells the user. A problem names its remedies as data, because the CLI words them as flags and the
 // console as controls.
-import { flatMapped } from './flat-mapped.ts';
 import type { Field } from './headings.ts';
 
 /** Options that resolve a doubt about the columns. */
@@ -69,16 +68,14 @@ export function withoutField(field: Field, purpose = 'to ignore the column'): Re
 
 export function problemsOf(message: Message): readonly Problem[] {
   if (typeof message === 'string') return [{ text: message }];
-  return 'text' in message ? [message] : flatMapped(message, problemsOf);
+  return 'text' in message ? [message] : message.flatMap(problemsOf);
 }
 
 /** Returns each distinct problem with its advice. The result is empty if the front end omits all of them. */
 export function describe(message: Message, { adviceFor, textOf = ({ text }) => text }: Wording): string {
-  const problems = problemsOf(message);
-  if (problems.length === 0) return '';
   const adviceOf = (remedy: Remedy): string =>
     typeof remedy === 'string' ? remedy : [adviceFor(remedy.change), remedy.purpose].filter(Boolean).join(' ');
-  const texts = problems.flatMap((problem) => {
+  const texts = problemsOf(message).flatMap((problem) => {
     const text = textOf(problem);
     const advice = problem.remedies?.map(adviceOf).join(', or ');
     return text === undefined ? [] : [advice ? `${text}; ${advice}` : text];

@@ -70,6 +70,8 @@ export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' 
 /** Collects what is wrong with a row. `warn` and `reject` return undefined, which stands in for the value. */
 interface Reading extends DestinationContext, Pick<RowContext, 'dateOrder' | 'zoneOf'> {}
 
+type Fail = Reading['warn' | 'reject'];
+
 /** `linkOf` must name each of these, so that a new one cannot be dropped silently. */
 type OtherAttributeName = Exclude<ExportedAttributeName, PublicAttributeName | BooleanOptionName>;
 
@@ -102,9 +104,9 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   if (state.isExpired && !isPast(link.expiresAt))
     return [{ line, status: 'skipped', message: 'the link is expired, but has no past expiry' }];
   addCampaign(link, row, warn);
-  link.disabled = state.isDisabled || undefined;
-  link.blocked = isBlocked || undefined;
-  link.hasPassword = state.hasPassword || undefined;
+  if (state.isDisabled) link.disabled = true;
+  if (isBlocked) link.blocked = true;
+  if (state.hasPassword) link.hasPassword = true;
   link.forwardQuery = forwardsQuery(fields, context) || undefined;
   link.redirectStatus ??= keptStatus(row, link, context, warn);
   const isInherited =
@@ -192,20 +194,9 @@ function removalOf({ removedAt, removalReason: reason }: Fields): ImportedLink['
 function linkOf(fields: Fields, reading: Reading): LinkFields {
   if (!reading.isExact) checkCharacters(fields, reading);
   const removalReason = removalOf(fields);
-  const clicks = countIn(fields.clicks, (problem) => reading.warn(`the click total ${problem}, and was ignored`));
-  const maxVisits = countIn(isOff(fields.maxVisits) ? undefined : fields.maxVisits, (problem) =>
-    reading.reject(`the visit limit ${problem}`),
-  );
-  const usedVisits = countIn(fields.usedVisits, (problem) => reading.reject(`the number of used visits ${problem}`));
-  const restriction = (text: string | undefined, name: string, timeOfDayMs?: number): string | undefined =>
-    timeIn(
-      isOff(text) ? undefined : text,
-      reading,
-      (problem) => reading.reject(about(`the ${name}`, problem)),
-      timeOfDayMs,
-    );
-  const information = (text: string | undefined, name: string): string | undefined =>
-    timeIn(text, reading, (problem) => reading.warn(about(`the ${name} was ignored:`, problem)));
+  const clicks = countIn(fields.clicks, 'the click total', reading.warn, ', and was ignored');
+  const maxVisits = countIn(isOff(fields.maxVisits) ? undefined : fields.maxVisits, 'the visit limit', reading.reject);
+  const usedVisits = countIn(fields.usedVisits, 'the number of used visits', reading.reject);
   // A spread would make V8 add each later property separately, which takes several times as long.
   const link: LinkFields & Record<OtherAttributeName, unknown> = {
     url:
@@ -213,11 +204,11 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
         ? destinationOf(fields.url && withPath(fields.url, fields.appendedPath), reading)
         : undefined,
     creatorId: fields.creatorId,
-    createdAt: information(fields.createdAt, 'creation date'),
-    updatedAt: information(fields.updatedAt, 'modification date'),
+    createdAt: informativeTimeIn(fields.createdAt, 'creation date', reading),
+    updatedAt: informativeTimeIn(fields.updatedAt, 'modification date', reading),
     clicks,
-    expiresAt: restriction(fields.expiresAt, 'expiry', endOfDayMs),
-    validFrom: restriction(fields.validFrom, 'start date', 0),
+    expiresAt: restrictingTimeIn(fields.expiresAt, 'expiry', reading, endOfDayMs),
+    validFrom: restrictingTimeIn(fields.validFrom, 'start date', reading, 0),
     expiredUrl: furtherUrlIn(fields.expiredUrl, reading),
     // Hashes of other products cannot be verified here. Without one, the cluster disables the link.
     passwordHash: fields.passwordHash?.startsWith('scrypt$14$') === true ? fields.passwordHash : undefined,
@@ -228,8 +219,8 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     rules: withVariants(rulesOf(fields, reading), fields, reading),
     redirectStatus: redirectStatusIn(fields.redirectStatus, reading),
     removalReason,
-    removedAt: removalReason && restriction(fields.removedAt, 'removal date'),
-    history: listIn(fields.history, () => reading.warn('the field history was ignored: it is not a JSON array')),
+    removedAt: removalReason && restrictingTimeIn(fields.removedAt, 'removal date', reading),
+    history: listIn(fields.history, reading.warn, 'the field history was ignored: it is not a JSON array'),
   };
   addDescriptions(link, fields);
   for (const name of booleanOptionNames) if (isSet(fields[name])) link[name] = true;
@@ -288,10 +279,10 @@ function withVariants(rules: ImportedLink['rules'], fields: Fields, reading: Rea
   return variants.length === 0 ? rules : [...(rules ?? []), ...variants];
 }
 
+const malformedRules: Problem = { text: 'the rules are not a JSON array', remedies: [withoutField('rules')] };
+
 function rulesOf({ rules, iosUrl, androidUrl, countryUrls }: Fields, reading: Reading): ImportedLink['rules'] {
-  const listed = listIn(rules, () =>
-    reading.reject({ text: 'the rules are not a JSON array', remedies: [withoutField('rules')] }),
-  )?.map((rule: unknown) => {
+  const listed = listIn(rules, reading.reject, malformedRules)?.map((rule: unknown) => {
     const isRelative = isObject(rule) && typeof rule['url'] === 'string' && !URL.canParse(rule['url']);
     return (isRelative ? { ...rule, url: furtherUrlIn(String(rule['url']), reading) } : rule) as never;
   });
@@ -318,6 +309,21 @@ function about(subject: string, problem: Problem): Problem {
   return { ...problem, text: `${subject} ${problem.text}` };
 }
 
+function informativeTimeIn(text: string | undefined, name: string, reading: Reading): string | undefined {
+  if (text === undefined) return undefined;
+  return timeIn(text, reading, (problem) => reading.warn(about(`the ${name} was ignored:`, problem)));
+}
+
+function restrictingTimeIn(
+  text: string | undefined,
+  name: string,
+  reading: Reading,
+  timeOfDayMs?: number,
+): string | undefined {
+  if (text === undefined || isOff(text)) return undefined;
+  return timeIn(text, reading, (problem) => reading.reject(about(`the ${name}`, problem)), timeOfDayMs);
+}
+
 /** With `timeOfDayMs`, the text is in the user's time zone unless it has its own, and a bare date gets that time. */
 function timeIn(
   text: string | undefined,
@@ -339,12 +345,12 @@ function timeIn(
   return new Date(Math.min(Math.max(instantMs, 0), Date.UTC(10_000, 0) - 1)).toISOString();
 }
 
-function countIn(text: string | undefined, fail: (problem: string) => undefined): number | undefined {
+function countIn(text: string | undefined, subject: string, fail: Fail, outcome = ''): number | undefined {
   if (text === undefined || isNull(text)) return undefined;
-  return countOf(text) ?? fail(`${excerpt(text)} is not a whole number`);
+  return countOf(text) ?? fail(`${subject} ${excerpt(text)} is not a whole number${outcome}`);
 }
 
 /** The cluster validates the items. */
-function listIn(text: string | undefined, fail: () => undefined): readonly never[] | undefined {
-  return isSet(text) ? ((jsonListOf(text) as never[] | undefined) ?? fail()) : undefined;
+function listIn(text: string | undefined, fail: Fail, problem: Message): readonly never[] | undefined {
+  return isSet(text) ? ((jsonListOf(text) as never[] | undefined) ?? fail(problem)) : undefined;
 }
