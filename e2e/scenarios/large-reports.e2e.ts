@@ -36,7 +36,7 @@ test('with 100,000 imported links of which 1,000 are clicked, reports are exact'
   const groups = (prefix: string, count: number) =>
     Object.fromEntries(times(count, (n) => [`${prefix}${n}`, sum(visits.filter(({ i }) => i % count === n))]));
   for (const { code, clicks } of visits) await visit(cluster, code, clicks);
-  await eventually('all clicks', async () => (await api.getClicks()).total === sum(visits));
+  await eventually('all clicks', async () => (await api.getClicks({ includeImported: false })).total === sum(visits));
 
   const expectExact = async (): Promise<void> => {
     await expect
@@ -116,11 +116,20 @@ test('beyond search.maxLinks, old links are found by code, owner and tag, also t
   expect(await api.searchLinks({ creatorId: 'ann' })).toMatchObject({ links: { length: 5 }, complete: true });
   expect((await api.searchLinks({ creatorId: 'ann', sort: 'clicks' })).links[0]).toMatchObject({ clicks: 11 });
   expect(await api.getClicks({ tag: 'print' })).toMatchObject({ total: 50, caveats: [] });
-  expect(await api.getClicks({ top: 1 })).toMatchObject({ topLinks: [{ code: 'owned2' }], caveats: [] });
+  const topLinks = [{ code: 'owned2' }];
+  expect(await api.getClicks({ top: 1, includeImported: false })).toMatchObject({ topLinks, caveats: [] });
   const statusOf = async (path: string) => (await fetch(`${cluster.node(1).api}/api/v1/${path}`)).status;
-  for (const path of ['clicks:export?format=csv&', 'links:export?'])
-    expect([await statusOf(`${path}tag=print`), await statusOf(`${path}domain=default`)]).toEqual([200, 503]);
-  const { out, err } = await cli(cluster, 'link', 'search', '--sort', 'oldest', '--limit', '1');
+  for (const [path, status] of Object.entries({
+    'clicks:export?format=csv&tag=print': 200,
+    'clicks:export?format=csv&domain=default': 412,
+    'links:export?tag=print': 200,
+    'links:export?q=owned3': 412,
+    // The links of a domain are read from the shards.
+    'links:export?domain=default': 200,
+  }))
+    expect(await statusOf(path), path).toBe(status);
+  const { exitCode, out, err } = await cli(cluster, 'link', 'search', '--sort', 'oldest', '--limit', '1');
+  expect(exitCode).toBe(1);
   expect(out).toContain('tagged');
   expect(err).toMatch(/created up to \d{4}-.*more links than search.maxLinks/);
 });
