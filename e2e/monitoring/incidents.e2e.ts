@@ -91,13 +91,13 @@ describe.skipIf(why !== undefined)(`incidents${why === undefined ? '' : ` (${why
       'ShortLinkShardWithoutLeader 0',
       'ShortLinkShardWithoutLeader 1',
     );
-    for (const [command, exitCode] of [
-      ['sl_status', 0],
-      ['sl ring status', 5],
+    for (const [command, ending] of [
+      ['sl_status', /node0 cannot reach node1, node2\n.*health is critical: .*WritesRejected.*\nexit 1$/m],
+      ['sl ring status', /node0 cannot reach node1, node2\nexit 5$/m],
     ] as const) {
       const output = await runbook(command);
       expect(output.match(/^\w+(?= .* UNREACHABLE )/gm)?.toSorted()).toEqual(['node1', 'node2']);
-      expect(output).toContain(`node0 cannot reach node1, node2\nexit ${exitCode}`);
+      expect(output).toMatch(ending);
     }
     expect(await runbook('sl_ready')).toContain('a reachable leader');
     expect(await runbook('sl_metrics')).toMatch(/member_reachable.*name="node1".* 0$/m);
