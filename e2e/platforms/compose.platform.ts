@@ -6,6 +6,7 @@ import { get } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { lastRelease } from '../../compat/testing/last-release.ts';
 import { releasedTree } from '../../compat/tools/released-tree.ts';
 import { commitOf } from '../../compat/tools/releases.ts';
 import { eventually } from '../harness/wait.ts';
@@ -15,8 +16,7 @@ import { checkProxy, clientThrough, visitThrough } from '../kubernetes/proxies/p
 import type { Proxy } from '../kubernetes/proxies/proxy-checks.ts';
 import { buildLimitMs, composeInstallation, currentImage } from './compose-installation.ts';
 
-const release = '0.9.0';
-const releasedImage = `shortlink/node:${release}`;
+const releasedImage = `shortlink/node:${lastRelease}`;
 const url = 'https://example.com/';
 const redirect = { status: 302, location: url };
 const installation = await composeInstallation(releasedImage);
@@ -51,9 +51,9 @@ async function requireInternalIssuer(): Promise<void> {
 
 beforeAll(async () => {
   if ((await inspect('image', releasedImage, '{{.Id}}')) === undefined) {
-    const tree = await releasedTree(commitOf(release));
+    const tree = await releasedTree(commitOf(lastRelease));
     if ('missing' in tree) throw new Error(tree.missing);
-    await runWithOutput('make', ['-C', tree.path, 'images', `TAG=${release}`], { limitMs: buildLimitMs });
+    await runWithOutput('make', ['-C', tree.path, 'images', `TAG=${lastRelease}`], { limitMs: buildLimitMs });
   }
   image = await currentImage();
 
