@@ -51,6 +51,8 @@ describe.skipIf(missing.length > 0)('a Helm release that was scaled with kubectl
       join(root, 'charts', 'shortlink-cluster'),
       '-n',
       namespace,
+      // A release that omits the field has no conflict.
+      '--set=spec.replicas=3',
       ...flags,
     ]);
   const replicas = async (): Promise<number | undefined> => {
