@@ -35,6 +35,10 @@ async function runClusterLifecycle(): Promise<ReadonlySet<string>> {
   await scene.settle();
   await scene.want({ replicas: 3, image: 'shortlink/node:next', monitoring: { podMonitor: { enabled: true } } });
   await scene.settle();
+  // The operator deletes the generated admin token once another one has replaced it.
+  await scene.secret('own-token');
+  await scene.want({ apiTokens: { secretRef: { name: 'own-token' } } });
+  await scene.settle();
   await scene.want({ storage: { size: '2Gi' }, networkPolicy: { enabled: false }, monitoring: undefined });
   await scene.settle();
   await scene.kubectl.delete(claims, { namespace: 'default', name: 'data-links-1' }, {}, never);
