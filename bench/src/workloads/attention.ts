@@ -33,9 +33,9 @@ export async function benchAttention(
   await addProblems(node, api, await seedLinks(node, plan.links, 1));
   const unusedSince = new Date(Date.now() - 30 * dayMs).toISOString();
   const queries: Record<string, () => Promise<{ readonly complete: boolean }>> = {
-    'needs attention': async () => api.listAttention({}),
+    'needs attention': async () => api.listAttention({ view: 'all' }),
     'sort by last click': async () => api.searchLinks({ sort: 'lastClick' }),
-    'unused links': async () => api.searchLinks({ unusedSince }),
+    'unused links': async () => api.searchLinks({ unusedSince, omitNew: false }),
   };
   const rows: string[][] = [];
   for (const [name, query] of Object.entries(queries)) {
@@ -44,7 +44,9 @@ export async function benchAttention(
     for (let i = 0; i < repetitions; i++) latency.record(await elapsedMs(query));
     rows.push([name, ...[firstMs, latency.percentileMs(50), latency.percentileMs(100)].map((ms) => ms.toFixed(0))]);
   }
-  const suggested = (await api.listAttention({})).entries.filter(({ suggestion }) => suggestion !== undefined);
+  const suggested = (await api.listAttention({ view: 'all' })).entries.filter(
+    ({ suggestion }) => suggestion !== undefined,
+  );
   if (suggested.length < Math.min(misprints, plan.links))
     throw new Error(`only ${suggested.length} misprints have a suggestion`);
   return { text: renderTable([`query (${plan.links} links)`, 'indexing ms', 'p50 ms', 'max ms'], rows) };
