@@ -14,7 +14,7 @@ import { decodeCommand, encodeCommand } from './command-codec.ts';
 import { actorsOf } from './commands/base/actors.ts';
 import type { Actor } from './commands/base/actors.ts';
 import type { Command } from './commands/table.ts';
-import { decodeEntry, encodeEntry } from './entry-codec.ts';
+import { decodeEntry, encodeEntry, encodeEntryAhead } from './entry-codec.ts';
 import { decodeReadOp, decodeReadResult, encodeReadOp, encodeReadResult } from './reads/read-codec.ts';
 import { decodeResult, encodeResult } from './results/result-codec.ts';
 import * as arbitraries from './testing/arbitraries.ts';
@@ -58,6 +58,24 @@ testCodec({
 testCodec({ name: 'entry', arbitrary: entry, encode: encodeEntry, decode: decodeEntry });
 
 describe('an entry', () => {
+  it('has the same bytes and content if the leader copies some of its commands from their requests', () => {
+    fc.assert(
+      fc.property(entry, fc.infiniteStream(fc.boolean()), (content, isCopied) => {
+        const sources = new Map<Command, Uint8Array>();
+        const commands = content.commands.map((command) => {
+          if (isCopied.next().value !== true) return command;
+          const source = encodeCommand(command);
+          const decoded = decodeCommand(source);
+          sources.set(decoded, source);
+          return decoded;
+        });
+        const bytes = encodeEntryAhead({ ...content, commands }, sources);
+        expect(bytes).toEqual(encodeEntry(content));
+        expect(decodeEntry(bytes)).toEqual(decodeEntry(encodeEntry(content)));
+      }),
+    );
+  });
+
   it('has a stable encoding across versions', () => {
     const command = createLink('docs', {
       dedup: { key: new Uint8Array(16).fill(0xaa), fingerprint: new Uint8Array(8).fill(0xbb) },

@@ -52,22 +52,31 @@ export function isLowPriorityCommand(bytes: Uint8Array): boolean {
 }
 
 function specOfEncoded(bytes: Uint8Array): ReturnType<typeof specOfNumber> {
-  const reader = new ByteReader(bytes);
-  expectVersion(reader, formatVersion, 'command');
-  let number = reader.uint8();
-  if (typeNumberOf(number) === actorsFollow) {
-    skipActors(reader, number === extendedActorsFollow);
-    number = reader.uint8();
-  }
-  return specOfNumber(typeNumberOf(number));
+  return specOfNumber(typeNumberOf(bytes[numberOffset(bytes)] ?? 0));
 }
 
-/** Writes a command, omitting its actors if they equal those of the preceding command, `before`. */
-export function writeCommand(writer: ByteWriter, command: Command, before?: WithActors): void {
+/** Returns the offset of the type number in the output of `encodeCommand`. @throws DecodeError */
+function numberOffset(bytes: Uint8Array): number {
+  const reader = new ByteReader(bytes);
+  expectVersion(reader, formatVersion, 'command');
+  const marker = reader.uint8();
+  if (typeNumberOf(marker) === actorsFollow) {
+    skipActors(reader, marker === extendedActorsFollow);
+    reader.skip(1);
+  }
+  return reader.offset - 1;
+}
+
+/**
+ * Writes a command, omitting its actors if they equal those of the preceding command, `before`.
+ * @param source the bytes from which `decodeCommand` read the command, which are copied instead of encoding it again
+ */
+export function writeCommand(writer: ByteWriter, command: Command, before?: WithActors, source?: Uint8Array): void {
   const { actors } = command;
   if (!areSameActors(actors, before?.actors))
     writeActors(writer.uint8(hasCredentials(actors) ? extendedActorsFollow : actorsFollow), actors);
-  writeNumbered(writer, specOf(command), command);
+  if (source === undefined) writeNumbered(writer, specOf(command), command);
+  else writer.raw(source.subarray(numberOffset(source)));
 }
 
 /**
@@ -85,7 +94,7 @@ export function readCommand(reader: ByteReader, before?: WithActors): Command {
   if (spec === undefined) throw new DecodeError(`command of unknown type ${number}`);
   const command = readNumbered(reader, spec, number);
   throwIfInvalid(command, spec.problem(command));
-  return actors === undefined ? command : { ...command, actors };
+  return actors === undefined ? command : Object.assign(command, { actors });
 }
 
 function throwIfInvalid({ type }: Command, problem: string | undefined): void {

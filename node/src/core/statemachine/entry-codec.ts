@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes and decodes a shard's log entries.
-import { assert } from '@shortlink/common/assert.ts';
+import { assert, InvariantError } from '@shortlink/common/assert.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { readCommand, writeCommand } from './command-codec.ts';
@@ -28,22 +28,42 @@ const versions = { plain: 2, held: 3, heldExceptLinks: 4 };
  * whereas an invalid command in the log would crash all replicas.
  */
 export function encodeEntry(content: EntryContent): Uint8Array {
+  return writeEntry(content, new Map()).bytes;
+}
+
+/** The bytes from which `decodeCommand` read each command. */
+export type CommandSources = ReadonlyMap<Command, Uint8Array>;
+
+/**
+ * Like `encodeEntry` followed by `decodeEntryAhead`. A command that the leader has left unchanged was already decoded
+ * and validated from the bytes that enter the log, so it is neither encoded nor decoded again.
+ */
+export function encodeEntryAhead(content: EntryContent, sources: CommandSources): Uint8Array {
+  const { bytes, copies } = writeEntry(content, sources);
+  readAhead.set(bytes, readEntry(bytes, copies));
+  return bytes;
+}
+
+/** The commands that an entry has copied from their sources, with the offsets at which they end, by position. */
+type Copies = readonly ({ readonly command: Command; readonly end: number } | undefined)[];
+
+function writeEntry(content: EntryContent, sources: CommandSources): { bytes: Uint8Array; copies: Copies } {
   assert(content.idempotencyWindowMs > 0, 'the idempotency window is not positive');
   const writer = new ByteWriter();
   if (content.heldAtMs === undefined) writer.uint8(versions.plain);
   else writer.uint8(content.expiresLinks ? versions.heldExceptLinks : versions.held).varint(content.heldAtMs);
   writer.varint(content.timeMs).varint(content.idempotencyWindowMs).varint(content.commands.length);
-  let before: Command | undefined;
-  for (const command of content.commands) {
-    const problem = commandProblem(command);
-    assert(problem === undefined, `command ${command.type} must not enter the log: ${problem ?? ''}`);
-    const areCodesDrawn = specOf(command).codes?.areDrawn(command) ?? true;
-    assert(areCodesDrawn, `${command.type} without a code must not enter the log`);
-    writeCommand(writer, command, before);
-    before = command;
-  }
+  const copies = content.commands.map((command, i) => {
+    const source = sources.get(command);
+    const problem = source === undefined ? commandProblem(command) : undefined;
+    if (problem !== undefined) throw new InvariantError(`command ${command.type} must not enter the log: ${problem}`);
+    if (specOf(command).codes?.areDrawn(command) === false)
+      throw new InvariantError(`${command.type} without a code must not enter the log`);
+    writeCommand(writer, command, i === 0 ? undefined : content.commands[i - 1], source);
+    return source && { command, end: writer.length };
+  });
   // The log keeps entries in memory for a long time, so they must not share a buffer with other messages.
-  return writer.finishOwned();
+  return { bytes: writer.finishOwned(), copies };
 }
 
 /** A cache of entries that were decoded before being applied. */
@@ -77,6 +97,10 @@ export function decodeEntry(bytes: Uint8Array): EntryContent {
     readAhead.delete(bytes);
     return known;
   }
+  return readEntry(bytes, []);
+}
+
+function readEntry(bytes: Uint8Array, copies: Copies): EntryContent {
   const reader = new ByteReader(bytes);
   const version = expectVersion(reader, [versions.plain, versions.held, versions.heldExceptLinks], 'entry');
   const heldAtMs = version === versions.plain ? undefined : reader.varint();
@@ -86,7 +110,11 @@ export function decodeEntry(bytes: Uint8Array): EntryContent {
   if (idempotencyWindowMs === 0) throw new DecodeError('the idempotency window is 0');
   const count = reader.varint();
   const commands: Command[] = [];
-  for (let i = 0; i < count; i++) commands.push(readCommand(reader, commands.at(-1)));
+  for (let i = 0; i < count; i++) {
+    const copy = copies[i];
+    if (copy !== undefined) reader.skip(copy.end - reader.offset);
+    commands.push(copy?.command ?? readCommand(reader, commands.at(-1)));
+  }
   reader.end();
   return { timeMs, heldAtMs, expiresLinks, idempotencyWindowMs, commands };
 }

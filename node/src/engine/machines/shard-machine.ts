@@ -17,7 +17,7 @@ import type { Addition } from '../../core/statemachine/commands/additions.ts';
 import { flattenCommands } from '../../core/statemachine/commands/flatten-commands.ts';
 import { specOf } from '../../core/statemachine/commands/table.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
-import { encodeEntry, isHeavyEntry } from '../../core/statemachine/entry-codec.ts';
+import { encodeEntryAhead, isHeavyEntry } from '../../core/statemachine/entry-codec.ts';
 import { prepareCommands } from '../../core/statemachine/prepare.ts';
 import type { PrepareContext } from '../../core/statemachine/prepare.ts';
 import { ColdOverlay } from '../../core/statemachine/reads/base/cold-overlay.ts';
@@ -198,8 +198,13 @@ export class ShardMachine implements Machine {
       return undefined;
     }
     const supersession = this.#options.supersession?.();
+    const sources = new Map<Command, Uint8Array>();
     const requested = requests.map((request, i) => {
-      const commands = decodeRequest(request, decodeCommand);
+      const commands = decodeRequest(request, (bytes) => {
+        const command = decodeCommand(bytes);
+        sources.set(command, bytes);
+        return command;
+      });
       if (typeof commands === 'string') reject(i, 'refused', commands);
       else if (this.#mustAwaitLevel(commands)) reject(i, 'unavailable', 'the shard is raising its feature level');
       else if (supersession !== undefined && commands.some(changesData))
@@ -215,7 +220,8 @@ export class ShardMachine implements Machine {
     const content = { ...time, commands: this.#annotated(commands, nowMs) };
     const mutations = commands.reduce((sum, command) => sum + mutationsOf(command), 0);
     const affectsLinks = requested.map((list) => flattenCommands(list).some(({ type }) => type.endsWith('Link')));
-    return { data: encodeEntry(content), counts, affectsLinks, mutations, routingKeys: commands.flatMap(writtenKeys) };
+    const data = encodeEntryAhead(content, sources);
+    return { data, counts, affectsLinks, mutations, routingKeys: commands.flatMap(writtenKeys) };
   }
 
   /**
