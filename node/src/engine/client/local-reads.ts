@@ -2,7 +2,7 @@
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ColdNeed, ColdOverlay } from '../../core/statemachine/reads/base/cold-overlay.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/base/reads.ts';
-import { executeHotRead, executeRead } from '../../core/statemachine/reads/execute-read.ts';
+import { executeHotRead, executeReads } from '../../core/statemachine/reads/execute-read.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { KvReader } from '../../ports/kv-engine.ts';
@@ -43,7 +43,9 @@ export function readLocally(
   const log = new ReplicaChanges(reader, { shard, slot });
   const entries = log.entries.bind(log);
   const context = { reader: stateReader(reader), shard, slot, state, cold, log, entries, rejectsReads: view.isClosed };
-  const results = operations.map((operation) => (isHot ? executeHotRead : executeRead)(operation, context));
+  const results = isHot
+    ? operations.map((operation) => executeHotRead(operation, context))
+    : executeReads(operations, context);
   if (!isCurrent(reader, shard, view)) return { kind: 'stale' };
   const needs = cold?.missing ?? [];
   return needs.length > 0 ? { kind: 'cold', needs } : { kind: 'results', results };

@@ -22,7 +22,7 @@ import { prepareCommands } from '../../core/statemachine/prepare.ts';
 import type { PrepareContext } from '../../core/statemachine/prepare.ts';
 import { ColdOverlay } from '../../core/statemachine/reads/base/cold-overlay.ts';
 import type { ColdFound } from '../../core/statemachine/reads/base/cold-overlay.ts';
-import { executeHotRead, executeRead } from '../../core/statemachine/reads/execute-read.ts';
+import { executeHotRead, executeReads } from '../../core/statemachine/reads/execute-read.ts';
 import { decodeReadOp, encodeReadResult } from '../../core/statemachine/reads/read-codec.ts';
 import { readRevealsChange } from '../../core/statemachine/reads/table.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
@@ -335,7 +335,8 @@ export class ShardMachine implements Machine {
     const context = { ...tiers, state, log, entries: log.entries.bind(log), rejectsReads };
     const operations = decodeRequest(payload, decodeReadOp);
     if (typeof operations === 'string') return { kind: 'refused', message: operations };
-    const results = operations.map((op) => (known === 'none' ? executeHotRead : executeRead)(op, context));
+    const results =
+      known === 'none' ? operations.map((op) => executeHotRead(op, context)) : executeReads(operations, context);
     const needs = cold.overlay.missing;
     if (needs.length > 0) return { kind: 'cold', known: cold, query: { ...scope, version, needs } };
     return { kind: 'answer', payload: encodeList(results, encodeReadResult) };

@@ -6,7 +6,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import type { ReadSpec, ResultSpec } from '../../statemachine/reads/base/read-spec.ts';
 import type { ReadOpOf, ReadResultOf } from '../../statemachine/reads/base/reads.ts';
-import { getRow } from '../../statemachine/reads/base/tiers.ts';
+import { getRow, getRows } from '../../statemachine/reads/base/tiers.ts';
 import { linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
 import {
   readFlag,
@@ -33,6 +33,11 @@ export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
   routingKey: ({ code }) => linkSuffix(code),
   execute: ({ code }, tiers, { state }) =>
     linkResultOf(code, getRow(tiers, namespaces.link, linkSuffix(code)), state.timeMs),
+  executeMany(operations, tiers, { state }) {
+    const suffixes = operations.map(({ code }) => linkSuffix(code));
+    const values = getRows(tiers, namespaces.link, suffixes);
+    return operations.map(({ code }, i) => linkResultOf(code, values[i], state.timeMs));
+  },
 };
 
 export const linkVisitRead: ReadSpec<ReadOpOf<'linkVisit'>> = {

@@ -9,6 +9,7 @@ import { createLink, deleteLink, kvDelete, kvPut, linkOf, updateLink } from '../
 import { retireOldest } from '../testing/lifecycle.ts';
 import { TestShard } from '../testing/test-shard.ts';
 import type { ReadOp } from './base/reads.ts';
+import { executeReads } from './execute-read.ts';
 
 type RangeOp = Extract<ReadOp, { type: 'kvRange' }>;
 
@@ -46,6 +47,19 @@ describe('reading a link', () => {
     const shard = new TestShard();
     shard.apply(createLink('abc'));
     for (const code of ['ab', 'abcd', 'ABC']) expect(shard.read({ type: 'link', code })).toEqual({ kind: 'notFound' });
+  });
+
+  it('returns the same results for several links at once as for each alone', () => {
+    const shard = new TestShard();
+    shard.applyAll(createLink('old'), createLink('changed'), createLink('deleted'));
+    shard.seal();
+    shard.applyAll(updateLink('changed', { url: 'https://new/' }), deleteLink('deleted'), createLink('new'));
+    const operations = ['new', 'old', 'unused', 'changed', 'deleted'].map((code) => ({ type: 'link', code }) as const);
+    const context = { reader: shard.memory, ...shard.scope, state: shard.state, cold: undefined };
+    expect(executeReads(operations, context)).toEqual(operations.map((operation) => shard.read(operation)));
+    expect(executeReads(operations, { ...context, rejectsReads: true })).toEqual(
+      operations.map(() => ({ kind: 'moved' })),
+    );
   });
 
   it('finds the newest row in any generation', () => {

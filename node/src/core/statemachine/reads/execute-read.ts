@@ -10,10 +10,21 @@ import { specOfRead } from './table.ts';
  * afterwards. Disabled links are returned like enabled links, and callers decide how to treat them.
  */
 export function executeRead(operation: ReadOp, context: ReadContext): ReadResult {
-  const { reader, shard, slot, state } = context;
   if (context.rejectsReads === true && specOfRead(operation).isMaintenance !== true) return { kind: 'moved' };
-  const tiers: Tiers = { reader, scope: { shard, slot }, generations: state.generations, cold: context.cold };
-  return specOfRead(operation).execute(operation, tiers, context, executeHotRead);
+  return specOfRead(operation).execute(operation, tiersOf(context), context, executeHotRead);
+}
+
+/** Like `executeRead` for each operation. Operations of one type may share a RocksDB read. */
+export function executeReads(operations: readonly ReadOp[], context: ReadContext): ReadResult[] {
+  const second = operations[1];
+  const isBatch =
+    second !== undefined && context.rejectsReads !== true && operations.every(({ type }) => type === second.type);
+  const results = isBatch ? specOfRead(second).executeMany?.(operations, tiersOf(context), context) : undefined;
+  return results ?? operations.map((operation) => executeRead(operation, context));
+}
+
+function tiersOf({ reader, shard, slot, state, cold }: ReadContext): Tiers {
+  return { reader, scope: { shard, slot }, generations: state.generations, cold };
 }
 
 /** Executes a read against the hot tier only. Returns `cold` if the result depends on chunks. */

@@ -29,12 +29,13 @@ export function hotGetMany(
   namespace: Namespace,
   suffixes: readonly Uint8Array[],
 ): (Uint8Array | undefined)[] {
-  const ids = tier.generations.map(({ id }) => id);
-  const keys = suffixes.flatMap((suffix) => ids.map((id) => generationKey(namespace, tier.scope, id, suffix)));
+  const keys: Uint8Array[] = [];
+  for (const { id } of tier.generations)
+    for (const suffix of suffixes) keys.push(generationKey(namespace, tier.scope, id, suffix));
   const values = tier.reader.getMany(keys);
-  return suffixes.map((_, i) =>
-    values.slice(i * ids.length, (i + 1) * ids.length).find((value) => value !== undefined),
-  );
+  const newest = values.slice(0, suffixes.length);
+  for (let i = suffixes.length; i < values.length; i++) newest[i % suffixes.length] ??= values[i];
+  return newest;
 }
 
 /** The suffixes in [gte, lt). If `lt` is undefined, the scan extends to the end of the namespace. */

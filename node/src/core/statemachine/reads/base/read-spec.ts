@@ -63,6 +63,8 @@ export interface ReadSpec<Operation> {
     context: ReadContext,
     executeHot: (operation: ReadOp, context: ReadContext) => ReadResult,
   ): ReadResult;
+  /** Like `execute` for each operation, but with one RocksDB read for all of them. */
+  executeMany?(operations: readonly Operation[], tiers: Tiers, context: ReadContext): ReadResult[];
 }
 
 export interface ResultSpec<Result> {
