@@ -264,10 +264,14 @@ export class ShardMachine implements Machine {
           this.#options.onStateHashMismatch(entry.index);
       return outcome;
     });
-    for (const { key, value } of tx.writes) {
-      if (value === undefined) batch.delete('state', key);
-      else batch.put('state', key, value);
-      if (key[0] === namespaces.link) this.#touchedCodes.push(keySuffix(key));
+    // A memtable inserts a key without a search if it directly follows the previous one, as new index entries do within
+    // their namespace. Each group keeps its order, so the last write to a key still wins.
+    for (const [namespace, writes] of Map.groupBy(tx.writes, ({ key }) => key[0])) {
+      for (const { key, value } of writes) {
+        if (value === undefined) batch.delete('state', key);
+        else batch.put('state', key, value);
+        if (namespace === namespaces.link) this.#touchedCodes.push(keySuffix(key));
+      }
     }
     batch.put('state', shardStateKey(this.#options.scope), encodeShardState(this.#state));
     this.#dropped.push(...tx.droppedRanges);

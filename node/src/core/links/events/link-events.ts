@@ -16,7 +16,6 @@ import type { ColdLookupResult } from '../../statemachine/commands/base/cold-loo
 import { putEvent } from '../../statemachine/commands/events/event-rows.ts';
 import { eventIdAt } from '../../statemachine/commands/events/record-events.ts';
 import type { RecordEvents } from '../../statemachine/commands/events/record-events.ts';
-import { flattenCommands } from '../../statemachine/commands/flatten-commands.ts';
 import { isMaintenance, specOf } from '../../statemachine/commands/table.ts';
 import type { Command } from '../../statemachine/commands/table.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
@@ -152,8 +151,8 @@ function otherDestinationsOf(row: LinkRow, type: EventType): readonly Destinatio
 }
 
 function coldLookupOf(command: Command): ColdLookupResult | undefined {
-  const part = flattenCommands([command]).find((one) => 'code' in one);
-  return part !== undefined && 'cold' in part ? part.cold : undefined;
+  const part = command.type === 'atomicChange' ? command.parts.find((one) => 'code' in one) : command;
+  return part !== undefined && 'code' in part && 'cold' in part ? part.cold : undefined;
 }
 
 function storedRow(

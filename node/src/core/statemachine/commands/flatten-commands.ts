@@ -4,5 +4,7 @@ import type { Command } from './table.ts';
 
 /** Replaces each transaction with its parts, and leaves other commands unchanged. */
 export function flattenCommands(commands: readonly Command[]): readonly Command[] {
+  // `flatMap` is slow, and most lists have no transaction.
+  if (!commands.some(({ type }) => type === 'atomicChange')) return commands;
   return commands.flatMap<Command>((command) => (command.type === 'atomicChange' ? command.parts : [command]));
 }

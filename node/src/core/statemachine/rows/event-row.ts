@@ -55,10 +55,16 @@ export interface ReportedClicks {
   readonly atMs: number;
 }
 
+/** Consecutive events mostly have one owner. */
+let latestOwner: { readonly creatorId: string; readonly hash: number } | undefined;
+
 /** Events keep a hash of their owner, because a purge erases creator IDs, and the owner's webhooks must learn of it. */
 export function ownerHash(creatorId: string): number {
-  const high = hashOfText(creatorId);
-  return high * 2 ** 21 + (hashOfText(`${high} ${creatorId}`) >>> 11);
+  if (latestOwner?.creatorId !== creatorId) {
+    const high = hashOfText(creatorId);
+    latestOwner = { creatorId, hash: high * 2 ** 21 + (hashOfText(`${high} ${creatorId}`) >>> 11) };
+  }
+  return latestOwner.hash;
 }
 
 /** Starts the ID of every click event. Other IDs start with a hexadecimal digit. */
@@ -119,7 +125,10 @@ export function encodeEvent(event: AuditEvent): Uint8Array {
   const { credential, target, details, otherDestinations, offsetMs, externalId = '', owners, clicks } = event;
   if ((credential ?? target ?? details ?? otherDestinations ?? offsetMs ?? owners) === undefined)
     return writer.finish();
-  for (const text of [credential, target, details]) writer.text(text ?? '');
+  writer
+    .text(credential ?? '')
+    .text(target ?? '')
+    .text(details ?? '');
   writeOptional(writer, otherDestinations, (list) =>
     writeList(writer, list, (_, one) => writer.text(one.field).text(one.url)),
   );

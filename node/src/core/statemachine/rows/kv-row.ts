@@ -22,14 +22,17 @@ const live = 0;
 const tombstone = 1;
 
 export function encodeKvValue(row: KvRowValue): Uint8Array {
-  const writer = new ByteWriter().uint8(formatVersion);
-  if (row.value === undefined) return writer.uint8(tombstone).varint(row.revision).finish();
-  writer
-    .uint8(live)
-    .varint(row.createRevision)
-    .varint(row.revision - row.createRevision)
-    .varint(row.version);
-  return writer.raw(row.value).finish();
+  if (row.value !== undefined) return startKvValue(row).raw(row.value).finish();
+  return new ByteWriter().uint8(formatVersion).uint8(tombstone).varint(row.revision).finish();
+}
+
+/** Writes all that precedes the value of a live row. */
+export function startKvValue({ createRevision, revision, version }: Omit<KvRowValue, 'value'>): ByteWriter {
+  const writer = new ByteWriter().uint8(formatVersion).uint8(live);
+  return writer
+    .varint(createRevision)
+    .varint(revision - createRevision)
+    .varint(version);
 }
 
 /** Strips a row's value, which may be large, and keeps its revisions and version. @throws DecodeError */

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes records: internal, typed values with an optional expiry, in a namespace that clients cannot address.
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
-import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { concatBytes, fromUtf8, isUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { fromUtf8, isUtf8, newBytes, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { decodeKvValue, encodeKvValue } from './kv-row.ts';
+import { decodeKvValue, encodeKvValue, startKvValue } from './kv-row.ts';
 import { readOptionalNumber, writeOptionalNumber } from './wire-fields.ts';
 
 /** The first byte of a record's key. Never change or reuse a number. */
@@ -59,7 +58,11 @@ export interface RecordRow {
 }
 
 export function recordSuffix(kind: RecordKind, id: string): Uint8Array {
-  return concatBytes(Uint8Array.of(recordKinds[kind]), utf8(id));
+  const idBytes = utf8(id);
+  const suffix = newBytes(1 + idBytes.length);
+  suffix[0] = recordKinds[kind];
+  suffix.set(idBytes, 1);
+  return suffix;
 }
 
 export function recordIdOf(suffix: Uint8Array): string {
@@ -84,9 +87,9 @@ export function recordKeyProblem(suffix: Uint8Array): string | undefined {
 
 /** A record is stored like a key-value pair, so chunks and checkpoints handle both alike. */
 export function encodeRecordRow({ value, revision, expiresAtMs }: RecordRow): Uint8Array {
-  const writer = new ByteWriter();
+  const writer = startKvValue({ createRevision: revision, revision, version: 1 });
   writeOptionalNumber(writer, expiresAtMs);
-  return encodeKvValue({ value: writer.raw(value).finish(), createRevision: revision, revision, version: 1 });
+  return writer.raw(value).finish();
 }
 
 export function recordTombstone(revision: Revision): Uint8Array {
