@@ -17,11 +17,16 @@ export interface HostPolicy {
   readonly origins?: readonly string[] | undefined;
 }
 
+/** The latest host that cannot be rebound. Most requests repeat it, and parsing it is slow. */
+let safeHost: string | undefined;
+
 /** @throws ServiceError forbidden */
 export function checkHost(policy: HostPolicy, { host, origin = '' }: IncomingHttpHeaders): void {
   if (policy.strictHostCheck === false || host === undefined || isListedOrigin(policy.origins ?? [], origin)) return;
+  if (host === safeHost) return;
   const name = hostnameOf(host);
   const cannotRebind = isIP(name.replace(/^\[|\]$/g, '')) !== 0 || /(?:^|\.)localhost$/.test(name);
+  if (cannotRebind) safeHost = host;
   if (cannotRebind || isListed(policy, name)) return;
   const message = `host "${host}" is not allowed; add it to auth.allowedHosts or enable authentication`;
   throw new ServiceError('forbidden', message, { field: 'Host' });
