@@ -3,21 +3,29 @@
 /** RFC 3339 (§5.6) allows a space for the T, which `date --rfc-3339` writes; `date -Ins` writes a comma, as ISO 8601 does. */
 const form = /^(\d{4})-(\d{2})-(\d{2})[Tt ](\d{2}):(\d{2}):(\d{2})(?:[.,](\d+))?(?:[Zz]|([+-])(\d{2}):(\d{2}))$/;
 const minuteMs = 60_000;
+/** The Gregorian calendar repeats after this period. */
+const cycleYears = 400;
+const cycleMs = 146_097 * 86_400_000;
 
 /** Parses an RFC 3339 timestamp to milliseconds since the Unix epoch, rounded down. Returns undefined if it is invalid. */
 export function parseTimestamp(text: string): number | undefined {
   const match = form.exec(text);
   if (match === null) return undefined;
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match.slice(1, 7).map(Number);
+  const year = Number(match[1]);
+  const month = Number(match[2]);
+  const day = Number(match[3]);
+  const hour = Number(match[4]);
+  const minute = Number(match[5]);
+  const second = Number(match[6]);
   const offsetHour = Number(match[9] ?? 0);
   const offsetMinute = Number(match[10] ?? 0);
   const inRange = month >= 1 && month <= 12 && day >= 1 && day <= daysOf(year, month) && hour < 24 && minute < 60;
   if (!inRange || second > 59 || offsetHour > 23 || offsetMinute > 59) return undefined;
-  const utc = new Date(0);
-  utc.setUTCFullYear(year, month - 1, day);
-  utc.setUTCHours(hour, minute, second, Number((match[7] ?? '').slice(0, 3).padEnd(3, '0')));
+  const ms = Number((match[7] ?? '').slice(0, 3).padEnd(3, '0'));
+  // `Date.UTC` reads the years 0 to 99 as 1900 to 1999.
+  const utcMs = Date.UTC(year + cycleYears, month - 1, day, hour, minute, second, ms) - cycleMs;
   const offsetMs = (offsetHour * 60 + offsetMinute) * minuteMs;
-  return utc.getTime() - (match[8] === '-' ? -offsetMs : offsetMs);
+  return utcMs - (match[8] === '-' ? -offsetMs : offsetMs);
 }
 
 function daysOf(year: number, month: number): number {

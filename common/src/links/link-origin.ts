@@ -22,7 +22,7 @@ export function encodeOrigin({ createdAtMs, updatedAtMs, clicks = 0 }: LinkOrigi
 
 /** Returns the creation time that clients see. */
 export function originalCreationMs(link: StoredLink): number {
-  const time = link.origin?.split(',')[0] ?? '';
+  const time = originField(link, 0) ?? '';
   return time === '' ? link.createdAtMs : Number(time);
 }
 
@@ -31,12 +31,24 @@ export function originalCreationMs(link: StoredLink): number {
  * is the original modification time from `origin`.
  */
 export function originalUpdateMs(link: StoredLink & { readonly updatedAtMs: number }): number {
-  const ageMs = link.updatedAtMs === link.createdAtMs ? link.origin?.split(',')[2] : undefined;
+  const ageMs = link.updatedAtMs === link.createdAtMs ? originField(link, 2) : undefined;
   return ageMs === undefined ? link.updatedAtMs : originalCreationMs(link) + Number(ageMs);
 }
 
 /** A link has no imported total once its clicks were reset, so repeating its import does not undo the reset. */
 export function importedClicks(link: Pick<StoredLink, 'origin' | 'resetRevision'>): number {
   if (link.resetRevision !== undefined) return 0;
-  return Number(link.origin?.split(',')[1] ?? 0);
+  return Number(originField(link, 1) ?? 0);
+}
+
+/** Returns one of the comma-separated fields. `split` is several times slower, and bulk work reads them for each link. */
+function originField({ origin }: Pick<StoredLink, 'origin'>, index: number): string | undefined {
+  if (origin === undefined) return undefined;
+  let start = 0;
+  for (let skipped = 0; skipped < index; skipped++) {
+    start = origin.indexOf(',', start) + 1;
+    if (start === 0) return undefined;
+  }
+  const end = origin.indexOf(',', start);
+  return origin.slice(start, end === -1 ? undefined : end);
 }

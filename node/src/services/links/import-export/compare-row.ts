@@ -2,12 +2,14 @@
 // Compares a row with the link that has its code, and plans the update if the import may change that link.
 import {
   apiNameOf,
+  attributeLister,
   booleanOptionNames,
   booleanOptions,
   optionNames,
   publicAttributeNames,
   statusConflictOf,
 } from '@shortlink/common/links/link-attributes.ts';
+import type { AttributeValue } from '@shortlink/common/links/link-attributes.ts';
 import { encodeOrigin, importedClicks, originalCreationMs } from '@shortlink/common/links/link-origin.ts';
 import { expiredUrlOf } from '../../../core/links/rows/link-row.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
@@ -29,6 +31,7 @@ export interface UsedCode extends Holder {
 type KnownLink = UsedCode & { readonly link: Link };
 
 const updatedAttributes = [...publicAttributeNames, ...optionNames];
+const updatedAttributesIn = attributeLister(updatedAttributes);
 
 /** The fields that keep visitors from the destination, by their API names. */
 export const restrictions = new Set([
@@ -104,11 +107,11 @@ function compared(row: LiveRow, { code, link, removal }: KnownLink, options: Imp
     return { status: 'conflict', code, message: 'the link is in the trash; an import that updates links restores it' };
   const visible = differencesOf(row, link);
   // Even a row without an owner expects one, which is the caller.
-  const expected = { ...updatedLink(row, link, options), creatorId: row.link.creatorId };
+  const expected = updatedLink(row, link, row.link.creatorId);
   const all = [...visible, ...otherDifferences(expected, link)];
   const isStrict = options.strict === true || options.onConflict === 'update' || removal === 'expired';
   // A restriction that was added here needs no attention.
-  const isEdited = !isStrict && localEditOf(row, link, removal) !== undefined;
+  const isEdited = !isStrict && all.length > 0 && localEditOf(row, link, removal) !== undefined;
   const matters = (name: string): boolean => !isEdited || !lacksRestriction(row.link, name);
   if (visible.some(matters)) return { status: 'conflict', code, message: unchanged(all), differences: visible };
   const noted = all.filter(matters);
@@ -126,7 +129,7 @@ function lacksRestriction(link: Link, name: string): boolean {
 /** Returns undefined if the row changes nothing. */
 function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Plan | undefined {
   const { code, link, removal } = before;
-  const after = updatedLink(row, link, options);
+  const after = updatedLink(row, link, row.given.creatorId ?? options.defaultCreatorId ?? link.creatorId);
   const changed = [...visibleDifferences(after, link), ...otherDifferences(after, link)];
   if (changed.length === 0 && removal !== 'deleted') return undefined;
   const option = statusConflictOf(after);
@@ -177,17 +180,17 @@ function describedLink({ link, given }: LiveRow, existing: Link): Link {
 }
 
 function otherDifferences(a: Link, b: Link): readonly string[] {
-  return [
-    ...(a.creatorId === b.creatorId ? [] : ['owner']),
-    ...publicAttributeNames.filter((name) => a[name]?.toString() !== b[name]?.toString()),
-    ...(originalCreationMs(a) === originalCreationMs(b) ? [] : ['createdAt']),
-    ...(importedClicks(a) === importedClicks(b) ? [] : ['clicks']),
-    ...(a.importedVisits === b.importedVisits ? [] : ['usedVisits']),
-  ];
+  const differences = a.creatorId === b.creatorId ? [] : ['owner'];
+  for (const name of publicAttributeNames)
+    if (a[name] !== b[name] && a[name]?.toString() !== b[name]?.toString()) differences.push(name);
+  if (originalCreationMs(a) !== originalCreationMs(b)) differences.push('createdAt');
+  if (importedClicks(a) !== importedClicks(b)) differences.push('clicks');
+  if (a.importedVisits !== b.importedVisits) differences.push('usedVisits');
+  return differences;
 }
 
 /** Returns the link with the fields that the row sets or declares as empty. A password is never removed. */
-function updatedLink(row: LiveRow, link: Link, { defaultCreatorId }: ImportOptions): Link {
+function updatedLink(row: LiveRow, link: Link, creatorId: string): Link {
   const { given } = row;
   const described = describedLink(row, link);
   const states = (name: keyof ImportedLink, apiName: string = name): boolean =>
@@ -195,13 +198,15 @@ function updatedLink(row: LiveRow, link: Link, { defaultCreatorId }: ImportOptio
   // An export of this very link includes the visits that this cluster has counted.
   const keepsCounts = given.source?.keepsCounts === true || given.createdAtMs === link.createdAtMs;
   const createdAtMs = given.createdAtMs ?? originalCreationMs(link);
-  const stated = updatedAttributes.filter((name) => states(name, apiNameOf(name)));
+  const stated: Record<string, AttributeValue | undefined> = {};
+  for (const name of given.source?.emptyFields === undefined ? updatedAttributesIn(given) : updatedAttributes)
+    if (states(name, apiNameOf(name))) stated[name] = described[name];
   return {
     ...link,
-    ...Object.fromEntries(stated.map((name) => [name, described[name]])),
+    ...stated,
     ...(keepsCounts && { importedVisits: link.importedVisits }),
     url: described.url,
-    creatorId: given.creatorId ?? defaultCreatorId ?? link.creatorId,
+    creatorId,
     expiresAtMs: states('expiresAtMs', 'expiresAt') ? described.expiresAtMs : link.expiresAtMs,
     disabled: described.disabled || (link.disabled && !states('disabled')),
     passwordHash: described.passwordHash ?? link.passwordHash ?? row.link.passwordHash,

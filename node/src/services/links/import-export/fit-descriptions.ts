@@ -2,6 +2,7 @@
 // Truncates the descriptive attributes of an imported link to their limits. Other products have different limits, and an
 // oversized description must not prevent a published link from being imported.
 import {
+  attributeLister,
   attributeProblem,
   maxLabels,
   normalizeTag,
@@ -14,12 +15,12 @@ type Descriptions = Pick<LinkAttributeChanges, PublicAttributeName>;
 
 const isList = (name: PublicAttributeName): number => Number(publicAttributes[name].kind === 'labels');
 /** The order of the warnings. */
-const textsFirst = publicAttributeNames.toSorted((a, b) => isList(a) - isList(b));
+const textsFirstIn = attributeLister(publicAttributeNames.toSorted((a, b) => isList(a) - isList(b)));
 
 /** Adds a warning for each value that loses content. */
 export function fitDescriptions(row: Descriptions, warnings: string[]): Descriptions {
   const fitted: Record<string, Descriptions[PublicAttributeName]> = {};
-  for (const name of textsFirst) {
+  for (const name of textsFirstIn(row)) {
     const value = row[name];
     fitted[name] =
       value && (typeof value === 'string' ? fitText(name, value, warnings) : fitLabels(name, value, warnings));

@@ -60,5 +60,6 @@ export function keepsEdits({ keepEdits = true }: ImportOptions): boolean {
 }
 
 export function withNotes(plan: Plan, ...notes: readonly (string | undefined)[]): Plan {
-  return { ...plan, message: notes.filter(Boolean).join('; ') || undefined };
+  const message = notes.filter(Boolean).join('; ') || undefined;
+  return message === plan.message ? plan : { ...plan, message };
 }

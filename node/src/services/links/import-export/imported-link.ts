@@ -79,6 +79,9 @@ export interface Candidate extends Pick<ImportLink, 'link' | 'removal' | 'versio
   readonly given: ImportedLink;
 }
 
+/** A row with its owner and its origin. */
+type WholeRow = ImportedLink & Pick<Link, 'creatorId' | 'origin'>;
+
 const lostPassword = 'the password is unknown, so the link is disabled; set a password and enable it';
 
 type Caller = Pick<WriteOptions, 'actor'> &
@@ -94,7 +97,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   const { code, domain } = nameOf(context, row);
   const creatorId = row.creatorId ?? caller.defaultCreatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
-  const whole = { ...row, ...fitDescriptions(row, warnings), creatorId };
+  const whole = { ...row, ...fitDescriptions(row, warnings), creatorId, origin: encodeOrigin(row) };
   const link =
     row.removalReason === undefined ? withBlock(linkOf(context, whole, whole), row.blocked === true) : undefined;
   if (link?.expiresAtMs !== undefined && !isExpired) checkExpiry(link.expiresAtMs, nowMs);
@@ -114,11 +117,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
 }
 
 /** Gives an expired link its fields and its owner, unless the row only reserves a code. */
-function withExpiredLink(
-  context: CreateContext,
-  row: ImportedLink & Pick<Link, 'creatorId'>,
-  candidate: Candidate,
-): Candidate {
+function withExpiredLink(context: CreateContext, row: WholeRow, candidate: Candidate): Candidate {
   if (candidate.removal?.reason !== 'expired' || candidate.link !== undefined) return candidate;
   const { timeMs, expiredUrl } = candidate.removal;
   const [expiry, ...earlier] = candidate.versions;
@@ -144,17 +143,12 @@ export function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean
   return hasPassword === true && passwordHash === undefined;
 }
 
-function linkOf(
-  { policy, shards }: CreateContext,
-  state: ImportedState,
-  row: ImportedLink & Pick<Link, 'creatorId'>,
-): Link {
+function linkOf({ policy, shards }: CreateContext, state: ImportedState & Pick<Link, 'origin'>, row: WholeRow): Link {
   if (state.url === undefined) throw invalid('url is required');
   if ((state.expiresAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
   const destinations = row.createdAtMs === undefined ? policy.destinations : policyForExisting(policy.destinations);
   const url = checkLinkUrl(state.url, destinations);
-  const given = { ...state, importedVisits: row.importedVisits, origin: encodeOrigin(row) };
-  const attributes = checkAttributes(given, destinations, levelOf(currentMap(shards)));
+  const attributes = checkAttributes(state, destinations, levelOf(currentMap(shards)));
   return {
     code: '',
     url,
@@ -186,10 +180,10 @@ function removalOf(
 
 function versionsOf(
   context: CreateContext,
-  row: ImportedLink & Pick<Link, 'creatorId'>,
+  row: WholeRow,
   { ifCreator, isAdmin = false }: Caller,
 ): readonly LinkVersion[] {
-  const { history = [] } = row;
+  const { history = [], importedVisits } = row;
   const action = history[0]?.action;
   if (action !== undefined && (isRemoval(action) ? action : undefined) !== row.removalReason)
     throw invalid('its newest version does not match the link');
@@ -204,7 +198,7 @@ function versionsOf(
       revision: 0,
       action: version.action,
       actor: (isTrusted && actor && truncated(actor, limits.tokenNameMaxBytes)) || undefined,
-      link: linkOf(context, version, { ...row, updatedAtMs }),
+      link: linkOf(context, { ...version, importedVisits, origin: encodeOrigin({ ...row, updatedAtMs }) }, row),
     };
   });
 }

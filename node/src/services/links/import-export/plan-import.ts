@@ -40,6 +40,15 @@ export async function planImport(
     similar: new Map<Candidate, readonly string[]>(),
     descriptions: new Set(reuse ? derived.map(({ link }) => descriptionOf(link)) : []),
   };
+  const read = async (codes: readonly string[]): Promise<number> => {
+    const used = await lookUp(context, codes, options);
+    for (const code of codes) known.holders.set(code, used.get(code));
+    return used.size;
+  };
+  // The planner always tries a row's own code, so reading these first usually saves a second run.
+  await read([
+    ...new Set(rows.map((row) => ('status' in row ? undefined : row.code)).filter((code) => code !== undefined)),
+  ]);
   const planAll = async (): Promise<readonly Plan[]> => {
     for (;;) {
       const planner = new RowPlanner(context, options, known);
@@ -48,11 +57,10 @@ export async function planImport(
         known.key = await context.finder.key(options);
         continue;
       }
-      const used = await lookUp(context, [...planner.unread], options);
-      for (const code of planner.unread) known.holders.set(code, used.get(code));
+      const usedCount = await read([...planner.unread]);
       const states = await readStates(context, [...planner.unreadStates], options);
       for (const code of planner.unreadStates) known.states.set(code, states.get(code) ?? []);
-      if (used.size === 0 && states.size === 0) return plans;
+      if (usedCount === 0 && states.size === 0) return plans;
     }
   };
   let plans = await planAll();
@@ -110,7 +118,7 @@ async function lookUp(
 ): Promise<ReadonlyMap<string, Holder>> {
   const { shards } = context;
   const map = currentMap(shards);
-  const live = new Map<string, Holder>();
+  const holders = new Map<string, Holder>();
   const removed: string[] = [];
   const reads = [...Map.groupBy(codes, (code) => shardOfCode(map, code))].map(async ([shard, some]) => {
     // A retried import writes nothing, but must still wait for its acknowledgement level.
@@ -121,9 +129,10 @@ async function lookUp(
       const result = defined(results[i], 'result of a read');
       if (result.kind === 'gone') removed.push(code);
       if (result.kind === 'link')
-        live.set(code, { link: result.link, removal: undefined, isBlocked: result.link.block !== undefined });
+        holders.set(code, { link: result.link, removal: undefined, isBlocked: result.link.block !== undefined });
     }
   });
   await Promise.all(reads);
-  return new Map([...live, ...(await readHolders(context, removed, options))]);
+  for (const [code, holder] of await readHolders(context, removed, options)) holders.set(code, holder);
+  return holders;
 }

@@ -4,7 +4,7 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, equalBytes, toHex } from '@shortlink/common/bytes.ts';
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/links/domains.ts';
-import { apiNameOf, optionNames, optionsOf } from '@shortlink/common/links/link-attributes.ts';
+import { apiNameOf, optionNamesIn, optionsOf } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkOptions } from '@shortlink/common/links/link-attributes.ts';
 import type { Alphabet } from '../../../core/links/codes/code-space.ts';
 import { encodeAttributes } from '../../../core/links/rows/attribute-block.ts';
@@ -41,20 +41,20 @@ type Behavior = Pick<Link, 'url' | 'expiresAtMs'> & Partial<Pick<Link, 'disabled
 export function visibleDifferences(a: Behavior, b: Behavior): readonly string[] {
   const first = optionsOf(a);
   const second = optionsOf(b);
-  const options = optionNames.filter(
+  const options = optionNamesIn({ ...first, ...second }).filter(
     (name) =>
       name !== 'importedVisits' &&
       first?.[name] !== second?.[name] &&
       // Equal rules can list their fields in different orders, but have one encoding.
       !equalBytes(encodeAttributes({ [name]: first?.[name] }), encodeAttributes({ [name]: second?.[name] })),
   );
-  return [
-    ...(a.url === b.url ? [] : ['url']),
-    ...(a.expiresAtMs === b.expiresAtMs ? [] : ['expiresAt']),
-    ...(Boolean(a.disabled) === Boolean(b.disabled) ? [] : ['disabled']),
-    ...(Boolean(a.block) === Boolean(b.block) ? [] : ['blocked']),
-    ...options.map(apiNameOf),
-  ];
+  const differences: string[] = [];
+  if (a.url !== b.url) differences.push('url');
+  if (a.expiresAtMs !== b.expiresAtMs) differences.push('expiresAt');
+  if (Boolean(a.disabled) !== Boolean(b.disabled)) differences.push('disabled');
+  if (Boolean(a.block) !== Boolean(b.block)) differences.push('blocked');
+  for (const name of options) differences.push(apiNameOf(name));
+  return differences;
 }
 
 /** A link with an external ID belongs to one record of its application, and is erased with it. */
