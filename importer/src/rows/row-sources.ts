@@ -117,8 +117,17 @@ function keyOf({ cells, mapping }: RawRow): string | undefined {
 
 /** 64-bit FNV-1a over code points. Browsers offer SHA-256 only to pages that are served over HTTPS. */
 function digestOf(value: unknown): bigint {
-  let hash = 0xcb_f2_9c_e4_84_22_23_25n;
-  for (const character of JSON.stringify(value))
-    hash = BigInt.asUintN(64, (hash ^ BigInt(character.codePointAt(0) ?? 0)) * 0x1_00_00_00_01_b3n);
-  return hash;
+  const text = JSON.stringify(value);
+  // BigInt arithmetic allocates, so the hash is kept in two halves. The prime is 2^40 + 0x1b3.
+  let high = 0xcb_f2_9c_e4;
+  let low = 0x84_22_23_25;
+  for (let i = 0; i < text.length; i++) {
+    const point = text.codePointAt(i) ?? 0;
+    if (point > 0xff_ff) i++;
+    const mixed = (low ^ point) >>> 0;
+    const product = mixed * 0x1_b3;
+    high = (Math.imul(high, 0x1_b3) + (mixed << 8) + Math.floor(product / 2 ** 32)) >>> 0;
+    low = product >>> 0;
+  }
+  return (BigInt(high) << 32n) | BigInt(low);
 }
