@@ -49,12 +49,15 @@ export function guessedCells(
   headings: readonly string[],
 ): Guesses {
   const cellOf = (heading: string): string => cellAt(restored, headings.indexOf(heading));
-  const messages = headings.flatMap((heading, i) => {
+  const messages: string[] = [];
+  for (const [i, heading] of headings.entries()) {
     const cell = cellAt(cells, i);
     // Numeric codes are too common to list.
-    if (cell === cellAt(restored, i) || (heading === 'code' && numbersOf(cell).length > 0)) return [];
-    return `${excerpt(cell)} in the column "${heading}" was read as the exported ${excerpt(cellAt(restored, i))}`;
-  });
+    if (cell === cellAt(restored, i) || (heading === 'code' && numbersOf(cell).length > 0)) continue;
+    messages.push(
+      `${excerpt(cell)} in the column "${heading}" was read as the exported ${excerpt(cellAt(restored, i))}`,
+    );
+  }
   const code = cellOf('code');
   const isExported =
     originalsIn(cellOf(originalsHeading))['code'] === code || pathCode(cellOf('short_url')).endsWith(`/${code}`);
@@ -67,6 +70,7 @@ export function guessedCells(
 }
 
 function originalsIn(cell: string): Readonly<Record<string, unknown>> {
+  if (cell === '') return {};
   const [originals] = jsonListOf(`[${cell}]`) ?? [];
   return isObject(originals) ? originals : {};
 }

@@ -6,6 +6,7 @@ import { inferColumns } from '../columns/infer-columns.ts';
 import type { InferredColumns } from '../columns/infer-columns.ts';
 import { pathCode } from '../fields/link-names.ts';
 import { restrictions } from '../fields/restrictions.ts';
+import { flatMapped } from '../model/flat-mapped.ts';
 import { isHeadingOf, nameFields, normalizeHeading } from '../model/headings.ts';
 import type { Field } from '../model/headings.ts';
 import { readAs } from '../model/questions.ts';
@@ -63,7 +64,7 @@ function flattened(
   prefix: string,
   depth: number,
 ): ReturnType<typeof recordOf> {
-  return Object.entries(object).flatMap(([key, value]) =>
+  return flatMapped(Object.entries(object), ([key, value]) =>
     isObject(value) && depth > 0 && !isOpaque(key)
       ? flattened(value, `${prefix}${key}.`, depth - 1)
       : [[prefix + key, value] as const],
