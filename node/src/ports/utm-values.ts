@@ -13,13 +13,19 @@ export function byUtmField<T>(valueOf: (field: UtmField) => T): Readonly<Record<
   return { utmSource: valueOf('utmSource'), utmMedium: valueOf('utmMedium'), utmCampaign: valueOf('utmCampaign') };
 }
 
+const noValues = byUtmField(() => 'none');
+/** Matches every URL that can have a UTM parameter. The URL parser decodes escapes and removes tabs in a name. */
+const mayHaveUtm = /utm_|[%\s]/i;
+
 /** Returns each value in lower case, or `none`. */
 export function utmOf(url: string): UtmValues {
-  const parameters = url.includes('?') ? [...(URL.parse(url)?.searchParams ?? [])] : [];
-  return byUtmField((field) => {
-    const [, value = ''] = parameters.find(([name]) => name.toLowerCase() === parameterNames[field]) ?? [];
-    return normalizeUtm(value) || 'none';
-  });
+  if (!url.includes('?') || !mayHaveUtm.test(url)) return noValues;
+  const firstValues = new Map<string, string>();
+  for (const [name, value] of URL.parse(url)?.searchParams ?? []) {
+    const key = name.toLowerCase();
+    if (!firstValues.has(key)) firstValues.set(key, value);
+  }
+  return byUtmField((field) => normalizeUtm(firstValues.get(parameterNames[field]) ?? '') || 'none');
 }
 
 export function selectsUtm(selector: UtmSelector): boolean {
@@ -36,10 +42,13 @@ export function utmMatcher(selector: UtmSelector): (values: UtmValues) => boolea
 
 /** Returns a phrase such as `utm_source mail` for each value other than `none`. */
 export function utmPhrases(values: UtmSelector): string[] {
-  return utmFields.flatMap((field) => {
-    const value = normalizeUtm(values[field] ?? 'none');
-    return value === 'none' ? [] : `${parameterNames[field]} ${value}`;
-  });
+  const phrases: string[] = [];
+  for (const field of utmFields) {
+    const given = values[field] ?? 'none';
+    const value = given === 'none' ? given : normalizeUtm(given);
+    if (value !== 'none') phrases.push(`${parameterNames[field]} ${value}`);
+  }
+  return phrases;
 }
 
 /** A valid URL can contain control characters in percent-encoded form. */

@@ -8,10 +8,16 @@ import { publicAttributeNames } from '@shortlink/common/links/link-attributes.ts
 import { clickedUrlsOf, destinationsOf } from '@shortlink/common/links/link-destinations.ts';
 import type { IndexedLink, LinkFilter, SummaryFilter } from '../../ports/search-index.ts';
 import { utmFields, utmOf, utmPhrases } from '../../ports/utm-values.ts';
+import type { UtmField, UtmValues } from '../../ports/utm-values.ts';
 
 export interface QueryTerm {
   readonly term: string;
   readonly isPrefix: boolean;
+}
+
+interface ParsedUrl {
+  readonly url: string;
+  readonly values: UtmValues;
 }
 
 /**
@@ -22,8 +28,9 @@ const maxQueryWords = 64;
 
 /** Scripts in which words are not separated by spaces. */
 const unspaced = String.raw`[[\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]&&[\p{L}\p{M}\p{N}]]`;
+const unspacedPattern = new RegExp(unspaced, 'v');
 const wordPattern = new RegExp(
-  String.raw`(${unspaced}+)|[[\p{L}\p{M}\p{N}]--${unspaced}]+|\p{Extended_Pictographic}|\p{RI}{2}`,
+  String.raw`${unspaced}+|[[\p{L}\p{M}\p{N}]--${unspaced}]+|\p{Extended_Pictographic}|\p{RI}{2}`,
   'gv',
 );
 /** Accents, Hebrew and Arabic vowel marks, and invisible characters such as soft hyphens. */
@@ -44,41 +51,72 @@ const plainLetters: Readonly<Record<string, string>> = {
 };
 const specialLetters = new RegExp(`[${Object.keys(plainLetters).join('')}]`, 'g');
 
+/** Most links share their tags, creator and domain with many others, so the encoded names are cached. */
+const hexByName = new Map<string, string>();
+const hexNamesMax = 4096;
+const hexNameMaxLength = 64;
+
 /** Returns the distinct terms of a link, each preceded by a space. */
 export function linkTerms(link: IndexedLink): string {
-  const { code, url, tags = [], creatorId, disabled, status } = link;
-  const urls = destinationsOf(link).map((destination) => destination.url);
-  const descriptions = publicAttributeNames.flatMap((name) => link[name] ?? []);
-  const words = new Set(wordsOf([code, ...urls, ...descriptions].join(' ')));
+  const { code, url, tags, creatorId, disabled, status } = link;
   const { domain = defaultDomain } = splitCode(code);
-  const utm = phrasesOf(link);
-  const fields = fieldTerms({ tags, creatorId, url, utm, disabled, domain, statuses: [status] });
-  // An untagged rule inherits the values of the link's URL, but after an edit, any destination may have been that URL.
-  const isSource = (one: string): boolean => link.revision !== link.createRevision || /[?&]utm_/i.test(one);
-  const sources = [url, ...(link.formerUrls ?? []), ...clickedUrlsOf(link).filter(isSource)];
-  const values = utm.length === 0 ? undefined : sources.map(utmOf);
-  const alwaysSet = utmFields.filter((field) => values?.every((one) => one[field] !== 'none'));
-  const excluding = excludingTerms({ absentUtm: alwaysSet, excludeBlocked: link.block !== undefined });
-  return ` ${[...words, ...fields, ...excluding].join(' ')}`;
+  const urls = destinationsOf(link).map((destination) => destination.url);
+  const utm = utmOfLink(link, urls);
+  const phrases = phrasesOf(utm);
+  const absentUtm = phrases.length === 0 ? undefined : alwaysSetFields(link, utm);
+  const terms = [...new Set(wordsOf(searchedText(link, urls)))];
+  terms.push(...fieldTerms({ tags, creatorId, url, utm: phrases, disabled, domain, statuses: [status] }));
+  terms.push(...excludingTerms({ absentUtm, excludeBlocked: link.block !== undefined }));
+  return ` ${terms.join(' ')}`;
 }
 
 /** Returns whether a link has a tag, or has ever had a UTM value. */
 export function isLabelled(link: IndexedLink): boolean {
-  return (link.tags ?? []).length > 0 || phrasesOf(link).length > 0;
+  if ((link.tags ?? []).length > 0) return true;
+  const urls = destinationsOf(link).map(({ url }) => url);
+  return phrasesOf(utmOfLink(link, urls)).length > 0;
 }
 
-function phrasesOf(link: IndexedLink): string[] {
-  const urls = [...destinationsOf(link).map(({ url }) => url), ...(link.formerUrls ?? [])];
-  return [...new Set(urls.filter((url) => url.includes('?')).flatMap((url) => utmPhrases(utmOf(url))))];
+function searchedText(link: IndexedLink, urls: readonly string[]): string {
+  const parts = [link.code, ...urls];
+  for (const name of publicAttributeNames) {
+    const value = link[name];
+    if (value !== undefined) parts.push(typeof value === 'string' ? value : value.join(' '));
+  }
+  return parts.join(' ');
+}
+
+/** Parses each current and former destination once. */
+function utmOfLink({ formerUrls }: IndexedLink, urls: readonly string[]): readonly ParsedUrl[] {
+  return (formerUrls === undefined ? urls : [...urls, ...formerUrls]).map((url) => ({ url, values: utmOf(url) }));
+}
+
+function phrasesOf(utm: readonly ParsedUrl[]): string[] {
+  const phrases: string[] = [];
+  for (const { values } of utm)
+    for (const phrase of utmPhrases(values)) if (!phrases.includes(phrase)) phrases.push(phrase);
+  return phrases;
+}
+
+/** Returns the UTM fields that have a value for every click of the link. */
+function alwaysSetFields(link: IndexedLink, utm: readonly ParsedUrl[]): UtmField[] {
+  // An untagged rule inherits the values of the link's URL, but after an edit, any destination may have been that URL.
+  const isSource = (one: string): boolean => link.revision !== link.createRevision || /[?&]utm_/i.test(one);
+  const sources = [link.url, ...(link.formerUrls ?? []), ...clickedUrlsOf(link).filter(isSource)];
+  const ofSources = utm.filter(({ url }) => sources.includes(url));
+  return utmFields.filter((field) => ofSources.every(({ values }) => values[field] !== 'none'));
 }
 
 /** Returns the terms that a link must not have to match the filter. */
 export function excludingTerms({ absentUtm = [], excludeBlocked = false }: SummaryFilter): string[] {
-  return [...absentUtm.map((field) => `_a${utmFields.indexOf(field)}`), ...(excludeBlocked ? ['_b'] : [])];
+  const terms: string[] = [];
+  for (const field of absentUtm) terms.push(`_a${utmFields.indexOf(field)}`);
+  if (excludeBlocked) terms.push('_b');
+  return terms;
 }
 
 export function tagTerm(tag: string): string {
-  return `_t${Buffer.from(tag).toString('hex')}`;
+  return `_t${hexOf(tag)}`;
 }
 
 /** Returns the codes that a query may be, as users type them: with a leading slash, percent-encoded or capitalized. */
@@ -97,7 +135,7 @@ export function queryTerms({ text = '', url, ...fields }: LinkFilter): readonly 
   const words = [...new Set(text.split(/\s+/))].flatMap((part) =>
     wordsOf(part, { isQuery: true }).map((term, i, all) => ({
       term,
-      isPrefix: i === all.length - 1 || isUnspaced(term),
+      isPrefix: i === all.length - 1 || hasUnspaced(term),
     })),
   );
   if (words.length === 0 && text.trim() !== '') return undefined;
@@ -108,6 +146,16 @@ export function queryTerms({ text = '', url, ...fields }: LinkFilter): readonly 
 /** Returns the term of every link that matches a filter by this URL. */
 export function urlQueryTerm(url: string): string {
   return urlTerm(storedUrl(url));
+}
+
+function hexOf(name: string): string {
+  let hex = hexByName.get(name);
+  if (hex === undefined) {
+    hex = Buffer.from(name).toString('hex');
+    if (hexByName.size >= hexNamesMax) hexByName.clear();
+    if (name.length <= hexNameMaxLength) hexByName.set(name, hex);
+  }
+  return hex;
 }
 
 function storedUrl(url: string): string {
@@ -123,12 +171,13 @@ function urlTerm(url: string): string {
  * words. The terms start with `_`, so they cannot collide with a word.
  */
 function fieldTerms({ tags = [], creatorId, url, utm = [], disabled, domain, statuses }: LinkFilter): string[] {
-  const terms = tags.map(tagTerm);
-  if (creatorId !== undefined) terms.push(`_c${Buffer.from(creatorId).toString('hex')}`);
+  const terms: string[] = [];
+  for (const tag of tags) terms.push(tagTerm(tag));
+  if (creatorId !== undefined) terms.push(`_c${hexOf(creatorId)}`);
   if (url !== undefined) terms.push(urlTerm(url));
   for (const phrase of utm) terms.push(`_m${hash('sha256', phrase).slice(0, 16)}`);
   if (disabled !== undefined) terms.push(disabled ? '_d' : '_e');
-  if (domain !== undefined) terms.push(`_h${Buffer.from(domain).toString('hex')}`);
+  if (domain !== undefined) terms.push(`_h${hexOf(domain)}`);
   // Terms can only be intersected, so a choice of several statuses is tested against rows.
   if (statuses?.length === 1) terms.push(`_s${statuses.join().toLowerCase()}`);
   return terms;
@@ -137,17 +186,20 @@ function fieldTerms({ tags = [], creatorId, url, utm = [], disabled, domain, sta
 function wordsOf(text: string, { isQuery = false } = {}): string[] {
   const decoded = decodeUrlText(text);
   if (/^[ -~]*$/.test(decoded)) return decoded.toLowerCase().match(/[a-z0-9]+/g) ?? [];
-  return [...fold(decoded).matchAll(wordPattern)].flatMap(([word, run]) => {
-    if (run === undefined) return [word];
+  const folded = fold(decoded);
+  const words = folded.match(wordPattern) ?? [];
+  if (!hasUnspaced(folded)) return words;
+  return words.flatMap((word) => {
+    if (!hasUnspaced(word)) return [word];
     // Index overlapping character pairs, so that a word is found anywhere in unspaced text. The last character is
     // indexed alone, for one-character queries.
-    const pairs = Array.from(run).map((character, i, all) => character + (all[i + 1] ?? ''));
+    const pairs = Array.from(word).map((character, i, all) => character + (all[i + 1] ?? ''));
     return isQuery && pairs.length > 1 ? pairs.slice(0, -1) : pairs;
   });
 }
 
-function isUnspaced(term: string): boolean {
-  return term.matchAll(wordPattern).next().value?.[1] !== undefined;
+function hasUnspaced(text: string): boolean {
+  return unspacedPattern.test(text);
 }
 
 /**
@@ -155,6 +207,7 @@ function isUnspaced(term: string): boolean {
  * address bar shows.
  */
 function decodeUrlText(text: string): string {
+  if (!/%|xn--/i.test(text)) return text;
   return text
     .replaceAll(/\bxn--[a-z0-9-]+/gi, (label) => domainToUnicode(label) || label)
     .replaceAll(/(?:%[0-9a-f]{2})+/gi, (escaped) => {
