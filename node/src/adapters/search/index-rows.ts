@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the columns of the search index's rows.
 import type { SQLOutputValue } from 'node:sqlite';
-import { importedClicks } from '@shortlink/common/links/link-origin.ts';
+import { importedClicks, originalCreationMs } from '@shortlink/common/links/link-origin.ts';
 import type { IndexedLink, ShardProgress } from '../../ports/search-index.ts';
 import { sequenceBits } from './schema.ts';
+import { linkTerms } from './terms.ts';
 
 export type Row = Record<string, SQLOutputValue>;
 
@@ -38,13 +39,20 @@ export function optionalNumber(value: SQLOutputValue | undefined): number | unde
 export interface Entry {
   readonly link: IndexedLink;
   readonly terms: string;
+  /** An imported link is ordered by its original creation time. */
+  readonly createdAtMs: number;
+  readonly imported: number;
 }
 
-export function isUnchanged(row: Row, { link, terms }: Entry): boolean {
+export function entryOf(link: IndexedLink): Entry {
+  return { link, terms: linkTerms(link), createdAtMs: originalCreationMs(link), imported: importedClicks(link) };
+}
+
+export function isUnchanged(row: Row, { link, terms, createdAtMs, imported }: Entry): boolean {
   return (
     row['terms'] === terms &&
-    Number(row['imported']) === importedClicks(link) &&
-    createdMsOf(row) === link.createdAtMs &&
+    Number(row['imported']) === imported &&
+    createdMsOf(row) === createdAtMs &&
     hasSameSeries(row, link) &&
     optionalNumber(row['until_ms']) === link.statusUntilMs
   );

@@ -3,7 +3,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import type { StatementSync } from 'node:sqlite';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { importedClicks } from '@shortlink/common/links/link-origin.ts';
+import { originalCreationMs } from '@shortlink/common/links/link-origin.ts';
 import { isLive } from '@shortlink/common/links/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import type {
@@ -39,11 +39,21 @@ import {
   toCount,
 } from './find-hits.ts';
 import { ForeignIndexError } from './index-errors.ts';
-import { codeOf, createdMsOf, hasSameSeries, idOf, isUnchanged, optionalNumber, progressOf } from './index-rows.ts';
+import {
+  codeOf,
+  createdMsOf,
+  entryOf,
+  hasSameSeries,
+  idOf,
+  isUnchanged,
+  optionalNumber,
+  progressOf,
+} from './index-rows.ts';
 import type { Entry, Row } from './index-rows.ts';
+import { addCounts } from './link-counts.ts';
 import { hasStatus, isRemoved, latestCreationMs, schema, schemaVersion, sequenceBits, settings } from './schema.ts';
 import { similarCodes } from './similar-codes.ts';
-import { codesOfQuery, isLabelled, linkTerms, urlQueryTerm } from './terms.ts';
+import { codesOfQuery, isLabelled, urlQueryTerm } from './terms.ts';
 
 /** Sorts after every code. */
 const afterAllCodes = '\u{10FFFF}';
@@ -106,23 +116,26 @@ export class SqliteIndex implements SearchIndex {
 
   update({ shard, progress, links, removedCodes }: IndexUpdate): void {
     if (!this.#db.isTransaction) this.#db.exec('BEGIN');
-    const byCode = this.#sql('SELECT * FROM links WHERE code = ?');
-    const outdated = removedCodes.flatMap((code) => byCode.all(code));
-    const added: Entry[] = [];
-    for (const link of links) {
-      const row = byCode.get(link.code);
-      const entry = this.#isEvicted(link) ? undefined : { link, terms: linkTerms(link) };
-      if (row !== undefined && entry !== undefined && isUnchanged(row, entry)) continue;
-      if (entry !== undefined) added.push(entry);
-      if (row === undefined) continue;
+    const entries = links.filter((link) => !this.#isEvicted(link)).map(entryOf);
+    const outdated = this.#rowsOf(removedCodes);
+    const unchanged = new Set<string>();
+    const rows = this.#rowsOf(links.map(({ code }) => code));
+    const entryByCode = new Map(rows.length === 0 ? [] : entries.map((entry) => [entry.link.code, entry]));
+    for (const row of rows) {
+      const code = codeOf(row);
+      const entry = entryByCode.get(code);
+      if (entry !== undefined && isUnchanged(row, entry)) {
+        unchanged.add(code);
+        continue;
+      }
       outdated.push(row);
       // After a reset, or if the code now belongs to a new link, the clicks are those of another series.
-      if (entry === undefined || !hasSameSeries(row, link)) this.#sql(deleteClicks).run(link.code);
-      else if (Number(row['imported']) > 0 && importedClicks(link) === 0) this.#clearImported(link);
+      if (entry === undefined || !hasSameSeries(row, entry.link)) this.#sql(deleteClicks).run(code);
+      else if (Number(row['imported']) > 0 && entry.imported === 0) this.#clearImported(entry.link);
     }
-    // Process rows in ID order, because FTS5 starts a new segment whenever a row ID is lower than the previous one.
+    // Delete rows in ID order, because FTS5 starts a new segment whenever a row ID is lower than the previous one.
     for (const row of outdated.sort((a, b) => Number(idOf(a) - idOf(b)))) this.#delete(row);
-    for (const entry of added.sort((a, b) => a.link.createdAtMs - b.link.createdAtMs)) this.#insert(entry);
+    this.#insert(entries.filter(({ link }) => !unchanged.has(link.code)));
     for (const code of removedCodes) this.#sql(deleteClicks).run(code);
     this.#evict();
     const { logIndex, checksum = null, scanAfter = null } = progress;
@@ -193,8 +206,7 @@ export class SqliteIndex implements SearchIndex {
     const counts = { live: this.linkCount, removed: this.#removedCount };
     this.#db.exec('SAVEPOINT including');
     try {
-      for (const link of missing.sort((a, b) => a.createdAtMs - b.createdAtMs))
-        this.#insert({ link, terms: linkTerms(link) });
+      this.#insert(missing.map(entryOf));
       return query();
     } finally {
       this.linkCount = counts.live;
@@ -280,11 +292,41 @@ export class SqliteIndex implements SearchIndex {
     throw new ForeignIndexError(`the index was built for "${String(meta?.['identity'])}", expected "${identity}"`);
   }
 
-  #insert({ link, terms }: Entry): void {
-    const { code, createdAtMs, createRevision, status, statusUntilMs = null, creatorId, tags = [] } = link;
-    const id = this.#nextId(Math.min(createdAtMs, latestCreationMs));
-    const imported = importedClicks(link);
-    this.#sql('INSERT INTO links VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)').run(
+  #rowsOf(codes: readonly string[]): Row[] {
+    return this.#sql('SELECT links.* FROM json_each(?) CROSS JOIN links ON code = value').all(JSON.stringify(codes));
+  }
+
+  /** Inserts rows in ID order, like `update` deletes them. */
+  #insert(entries: readonly Entry[]): void {
+    let lastId = -1n;
+    for (const entry of entries.toSorted((a, b) => a.createdAtMs - b.createdAtMs))
+      lastId = this.#insertAfter(lastId, entry);
+    addCounts(entries, (text) => this.#sql(text));
+  }
+
+  /** Returns the ID of the new row. */
+  #insertAfter(lastId: bigint, entry: Entry): bigint {
+    const { link, terms, imported } = entry;
+    const { code, createRevision, status } = link;
+    const timeMs = Math.min(entry.createdAtMs, latestCreationMs);
+    const first = BigInt(timeMs) << BigInt(sequenceBits);
+    // The first candidate is usually free, so trying it is cheaper than looking for a free ID.
+    let id = first > lastId ? first : lastId + 1n;
+    while (!this.#tryInsertRow(id, entry)) id = this.#nextId(timeMs);
+    this.#sql('INSERT INTO postings (rowid, terms) VALUES (?, ?)').run(id, terms);
+    if (imported > 0) this.#sql(setImportedClicks).run({ code, createRevision, imported });
+    if (isLive(status)) this.linkCount++;
+    else this.#removedCount++;
+    return id;
+  }
+
+  /** Returns false if another link has the ID. */
+  #tryInsertRow(id: bigint, { link, terms, imported }: Entry): boolean {
+    const { code, createRevision, status, statusUntilMs = null, creatorId, tags = [] } = link;
+    const statement = this.#sql(
+      'INSERT INTO links VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO NOTHING',
+    );
+    const { changes } = statement.run(
       id,
       code,
       createRevision,
@@ -297,22 +339,7 @@ export class SqliteIndex implements SearchIndex {
       tags.join(','),
       terms,
     );
-    this.#sql('INSERT INTO postings (rowid, terms) VALUES (?, ?)').run(id, terms);
-    if (imported > 0) this.#sql(setImportedClicks).run({ code, createRevision, imported });
-    for (const tag of tags)
-      this.#sql('INSERT INTO tags VALUES (?, ?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1').run(
-        creatorId,
-        tag,
-        status,
-      );
-    const increment = 'count = count + 1, imported = imported + excluded.imported';
-    this.#sql(`INSERT INTO creators VALUES (?, ?, 1, ?) ON CONFLICT DO UPDATE SET ${increment}`).run(
-      creatorId,
-      status,
-      imported,
-    );
-    if (isLive(status)) this.linkCount++;
-    else this.#removedCount++;
+    return changes > 0;
   }
 
   /** Returns the next free row ID of a millisecond, or of a later one if an import has used them all. */
@@ -371,7 +398,7 @@ export class SqliteIndex implements SearchIndex {
 
   #isEvicted(link: IndexedLink): boolean {
     if (!this.isTruncated || !isLive(link.status)) return false;
-    return link.createdAtMs < (this.#evictedMs[isLabelled(link) ? 'labelled' : 'plain'] ?? 0);
+    return originalCreationMs(link) < (this.#evictedMs[isLabelled(link) ? 'labelled' : 'plain'] ?? 0);
   }
 
   #evictExcess(count: number, rows: string): void {

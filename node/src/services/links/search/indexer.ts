@@ -11,7 +11,6 @@ import type { ReadOptions } from '../../../ports/shards.ts';
 import { retryMoved } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { ClickRanking } from './click-ranking.ts';
-import { withOriginalTimes } from './creation-order.ts';
 import { readEvictedLinks, truncationMs } from './evicted-links.ts';
 import type { EvictedLinks } from './evicted-links.ts';
 import { FeedRunner } from './feed-runner.ts';
@@ -204,7 +203,7 @@ function resultsWith({ index }: OpenIndex, request: IndexRequest, evicted: Evict
   const lacksRemoved = index.isTrashFull && request.filter.statuses?.every(isLive) === false;
   const truncatedAtMs = isComplete ? undefined : truncationMs(index, request);
   const truncated = lacksRemoved || truncatedAtMs !== undefined || undefined;
-  return index.including(withOriginalTimes(links), () => {
+  return index.including(links, () => {
     if (clicks.length > 0) index.setClicks(clicks);
     return { ...resultsOf(index, request), truncated, truncatedAtMs };
   });

@@ -15,7 +15,6 @@ import { recordIdOf, recordSuffix } from '../../../core/statemachine/rows/record
 import { readWithin } from '../../../ports/deadline.ts';
 import type { RoutingRange, IndexUpdate, SearchIndex, ShardProgress } from '../../../ports/search-index.ts';
 import { withFormerUrls } from '../../analytics/click-storage/former-urls.ts';
-import { withOriginalTimes } from './creation-order.ts';
 import { readLinks, readRemoved, withStatus } from './read-links.ts';
 import type { LinkSource } from './read-links.ts';
 
@@ -25,6 +24,8 @@ export interface FeedDependencies extends LinkSource {
 
 const timeoutMs = 10_000;
 const batchLinks = 1000;
+/** The index writes each of its pages once per batch, so larger batches are cheaper. A read also has a byte limit. */
+const scanPageLinks = 2500;
 const [visitsKind] = recordSuffix('linkVisits', '');
 
 /**
@@ -121,7 +122,7 @@ export class LinkFeed {
     const { scanAfter: after, ...position } = this.#progress;
     const [page] = await shards.read(
       this.#shard,
-      [{ type: 'linkRange', after, limit: batchLinks }],
+      [{ type: 'linkRange', after, limit: scanPageLinks }],
       readWithin(this.#dependencies.clock, timeoutMs),
     );
     assert(page?.kind === 'linkRange', 'a read of a link range returns links');
@@ -163,7 +164,7 @@ export class LinkFeed {
     // A slow read from a shard that has since been split must not overwrite entries from the target shards.
     if (shards.map()?.shards.some(({ id }) => id === this.#shard) !== true)
       throw new ServiceError('unavailable', `shard ${this.#shard} has been split or merged`);
-    index.update({ shard: this.#shard, ...update, links: withOriginalTimes(update.links) });
+    index.update({ shard: this.#shard, ...update });
     this.#progress = update.progress;
     this.#checkedIndex = undefined;
   }

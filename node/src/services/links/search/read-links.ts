@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads many links by code, in batches per shard, and determines their status.
+import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import { isRemoval } from '../../../core/links/rows/link-history.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -54,15 +55,19 @@ export async function withStatus(
   const visits = await usedVisits(shards, links, options);
   const nowMs = clock.nowMs();
   return links.map((link, i): LinkState => {
-    const { disabled, maxVisits, validFromMs = 0, expiresAtMs } = link;
-    const used = maxVisits === undefined ? undefined : visits[i];
-    const state = { ...link, usedVisits: used, statusUntilMs: expiresAtMs };
-    if (link.block !== undefined) return { ...state, status: 'blocked' };
-    if (disabled) return { ...state, status: 'disabled' };
-    if ((used ?? 0) >= (maxVisits ?? Infinity)) return { ...state, status: 'usedUp' };
-    if (validFromMs <= nowMs) return { ...state, status: 'active' };
-    return { ...state, status: 'scheduled', statusUntilMs: Math.min(validFromMs, expiresAtMs ?? Infinity) };
+    const used = link.maxVisits === undefined ? undefined : visits[i];
+    const status = statusOf(link, used, nowMs);
+    const { validFromMs = 0, expiresAtMs } = link;
+    const statusUntilMs = status === 'scheduled' ? Math.min(validFromMs, expiresAtMs ?? Infinity) : expiresAtMs;
+    return { ...link, status, statusUntilMs, usedVisits: used };
   });
+}
+
+function statusOf(link: Link, used: number | undefined, nowMs: number): LinkStatus {
+  if (link.block !== undefined) return 'blocked';
+  if (link.disabled) return 'disabled';
+  if ((used ?? 0) >= (link.maxVisits ?? Infinity)) return 'usedUp';
+  return (link.validFromMs ?? 0) <= nowMs ? 'active' : 'scheduled';
 }
 
 /** Returns the last version of each deleted or expired link that is still kept. @throws ServiceError */
