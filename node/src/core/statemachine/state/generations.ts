@@ -74,8 +74,8 @@ export function mergePages(pages: readonly HotPage[], scan: HotScan): HotPage {
     .sort((a, b) => sign * compareBytes(a, b))[0];
   const newest: StateRow[] = [];
   for (const page of pages) mergeNewest(newest, page.rows, sign);
-  const rows = newest.filter((row) => horizon === undefined || sign * compareBytes(row.key, horizon) <= 0);
-  return limitPage({ rows, more: horizon !== undefined }, scan);
+  const last = newest.findLastIndex((row) => horizon === undefined || sign * compareBytes(row.key, horizon) <= 0);
+  return limitPage({ rows: newest.slice(0, last + 1), more: horizon !== undefined }, scan);
 }
 
 function scanGeneration(tier: HotTier, namespace: Namespace, generation: number, scan: HotScan): HotPage {
