@@ -43,3 +43,10 @@ test('a formatted timestamp is parsed back to the same value', () => {
   };
   fc.assert(fc.property(fc.date(range), (date) => parseTimestamp(formatTimestamp(date.getTime())) === date.getTime()));
 });
+
+test('a timestamp is formatted as Date formats it, on every day of a 400-year cycle', () => {
+  const stepMs = 86_400_000 - 601;
+  const times = Array.from({ length: 147_000 }, (_, i) => i * stepMs);
+  const edges = [-1, 0.5, Date.UTC(10_000, 0) - 1, Date.UTC(10_000, 0)];
+  expect([...times, ...edges].filter((ms) => formatTimestamp(ms) !== new Date(ms).toISOString())).toEqual([]);
+});

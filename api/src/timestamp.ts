@@ -33,7 +33,51 @@ function daysOf(year: number, month: number): number {
   return year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : 28;
 }
 
-/** Writes a time as RFC 3339, in UTC and with milliseconds. */
+const dayMs = 86_400_000;
+const year10000Ms = Date.UTC(10_000, 0);
+/** The character codes of the timestamp that is being written. */
+const characters = Array.from('0000-00-00T00:00:00.000Z', (character) => character.charCodeAt(0));
+
+/** Writes a time as RFC 3339, in UTC and with milliseconds. `toISOString` takes several times as long. */
 export function formatTimestamp(ms: number): string {
-  return new Date(ms).toISOString();
+  if (!(ms >= 0 && ms < year10000Ms)) return new Date(ms).toISOString();
+  const days = Math.floor(ms / dayMs);
+  const { year, month, day } = dateOf(days);
+  const timeMs = Math.floor(ms - days * dayMs);
+  writeDigits(0, 4, year);
+  writeDigits(5, 7, month);
+  writeDigits(8, 10, day);
+  writeDigits(11, 13, Math.floor(timeMs / (60 * minuteMs)));
+  writeDigits(14, 16, Math.floor(timeMs / minuteMs) % 60);
+  writeDigits(17, 19, Math.floor(timeMs / 1000) % 60);
+  writeDigits(20, 23, timeMs % 1000);
+  return String.fromCharCode(...characters);
+}
+
+function writeDigits(start: number, end: number, value: number): void {
+  let rest = value;
+  for (let at = end - 1; at >= start; at--) {
+    characters[at] = 0x30 + (rest % 10);
+    rest = Math.floor(rest / 10);
+  }
+}
+
+/**
+ * Converts days since 1970 to a date. An era has 400 years, which start on March 1, so that a leap day is the last day
+ * of its year (https://howardhinnant.github.io/date_algorithms.html#civil_from_days).
+ */
+function dateOf(days: number): Record<'year' | 'month' | 'day', number> {
+  const sinceYearZero = days + 719_468;
+  const era = Math.floor(sinceYearZero / 146_097);
+  const dayOfEra = sinceYearZero % 146_097;
+  const leapDays = Math.floor(dayOfEra / 1460) - Math.floor(dayOfEra / 36_524) + Math.floor(dayOfEra / 146_096);
+  const yearOfEra = Math.floor((dayOfEra - leapDays) / 365);
+  const dayOfYear = dayOfEra - (365 * yearOfEra + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100));
+  const monthsAfterMarch = Math.floor((5 * dayOfYear + 2) / 153);
+  const month = ((monthsAfterMarch + 2) % 12) + 1;
+  return {
+    year: era * 400 + yearOfEra + (month <= 2 ? 1 : 0),
+    month,
+    day: dayOfYear - Math.floor((153 * monthsAfterMarch + 2) / 5) + 1,
+  };
 }
