@@ -3,11 +3,29 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteReader, DecodeError } from './byte-reader.ts';
 import { ByteWriter } from './byte-writer.ts';
-import { compareBytes, concatBytes, fromHex, fromUtf8, newBytes, prefixEnd, toHex, utf8, utf8Length } from './bytes.ts';
+import {
+  compareBytes,
+  compareUtf8,
+  concatBytes,
+  fromHex,
+  fromUtf8,
+  newBytes,
+  prefixEnd,
+  toHex,
+  utf8,
+  utf8Length,
+} from './bytes.ts';
 
 const safeInteger = fc.maxSafeNat();
 
 describe('byte utilities', () => {
+  it('compareUtf8 orders strings like their bytes', () => {
+    const text = fc.string({ unit: fc.constantFrom('\0', 'a', 'é', '\uFFFD', '😀', '😁', '🚀'), maxLength: 3 });
+    fc.assert(
+      fc.property(text, text, (a, b) => Math.sign(compareUtf8(a, b)) === Math.sign(compareBytes(utf8(a), utf8(b)))),
+    );
+  });
+
   it.each(['', 'plain', 'Über – café', '😀 a', 'lone \uD83D', '\uDE00\uD83D'])('utf8Length measures %j', (text) => {
     expect(utf8Length(text)).toBe(utf8(text).length);
   });

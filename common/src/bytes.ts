@@ -99,6 +99,13 @@ export function fitsUtf8(text: string, maxBytes: number): boolean {
   return text.length * 3 <= maxBytes || (text.length <= maxBytes && utf8Length(text) <= maxBytes);
 }
 
+/** Compares well-formed strings as `compareBytes` compares their UTF-8, which is the order of their code points. */
+export function compareUtf8(a: string, b: string): number {
+  let i = 0;
+  while (i < a.length && a.charCodeAt(i) === b.charCodeAt(i)) i++;
+  return (a.codePointAt(i) ?? -1) - (b.codePointAt(i) ?? -1);
+}
+
 /** Compares unsigned bytes, as RocksDB's default comparator does. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);

@@ -2,7 +2,7 @@
 // Reads the click records of one shard. Readers and folds both read segments first and heads afterwards. A segment is
 // deleted only after its entries were folded, so an entry is always found in at least one of the two. The position in
 // the head then tells whether the rows include it.
-import { keyAfter } from '@shortlink/common/bytes.ts';
+import { compareUtf8, keyAfter } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { decodeFloor, floorKey, segmentKey } from '../../../core/links/clicks/rows/click-records.ts';
 import type { SegmentFloor, StoredEntry } from '../../../core/links/clicks/rows/click-records.ts';
@@ -72,19 +72,23 @@ export class StoredClicks {
 
   async heads(series: readonly string[]): Promise<ClickHead[]> {
     const records = await this.records(series.map(seriesHeadKey));
-    return series.map((one, i) => {
-      const record = records[i];
-      const { totals, folded } = decodeSeriesHead(record?.value);
-      const { position = 0, visits: foldedVisits = 0 } = folded ?? {};
-      return {
-        series: one,
-        isErased: isErasedHead(record?.value),
-        revision: record?.revision ?? 0,
-        totals,
-        position,
-        foldedVisits,
-      };
-    });
+    return series.map((one, i) => headOf(one, records[i]));
+  }
+
+  /**
+   * Like `heads`, for series that are close together in key order. One scan is cheaper than a lookup for each series,
+   * unless the heads of other series lie between them and fill its page.
+   */
+  async adjacentHeads(series: readonly string[]): Promise<ClickHead[]> {
+    if (series.length === 0) return [];
+    const first = series.reduce((a, b) => (compareUtf8(a, b) <= 0 ? a : b));
+    const last = series.reduce((a, b) => (compareUtf8(a, b) >= 0 ? a : b));
+    const [page] = await this.pages([
+      { kind: 'seriesHead', gte: seriesHeadKey(first), lt: keyAfter(seriesHeadKey(last)) },
+    ]);
+    if (page === undefined || page.rest !== undefined) return this.heads(series);
+    const records = new Map(page.records.map((record) => [record.id, record]));
+    return series.map((one) => headOf(one, records.get(one)));
   }
 
   async records(keys: readonly Uint8Array[]): Promise<(RecordEntry | undefined)[]> {
@@ -125,4 +129,11 @@ export class StoredClicks {
 /** Returns the entries that the rows of a series do not include yet. */
 export function unfolded(entries: readonly StoredEntry[], { isErased, position }: ClickHead): StoredEntry[] {
   return isErased ? [] : entries.filter((entry) => entry.position > position);
+}
+
+function headOf(series: string, record: RecordEntry | undefined): ClickHead {
+  const { totals, folded } = decodeSeriesHead(record?.value);
+  const { position = 0, visits: foldedVisits = 0 } = folded ?? {};
+  const isErased = isErasedHead(record?.value);
+  return { series, isErased, revision: record?.revision ?? 0, totals, position, foldedVisits };
 }

@@ -3,7 +3,7 @@
 // shards split or merge. However, such a cursor could reveal the codes of other creators. An export that is restricted
 // to one creator therefore pages through that creator's link list and trash instead.
 import { assert } from '@shortlink/common/assert.ts';
-import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
+import { compareBytes, compareUtf8, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { defaultDomain, findDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
@@ -173,7 +173,7 @@ function entriesOf({ links, removed }: ReadResultOf<'linkRange'>): readonly Expo
   const live = links.map((link) => ({ code: link.code, link }));
   if (removed.length === 0) return live;
   const all = [...live, ...removed.map((removal) => ({ code: removal.code, removal }))];
-  return all.sort((a, b) => compareBytes(utf8(a.code), utf8(b.code)));
+  return all.sort((a, b) => compareUtf8(a.code, b.code));
 }
 
 /** Returns the leading entries whose histories fit in a page. */

@@ -51,6 +51,19 @@ test('two concurrent exports do not evict each other’s entries', async () => {
   expect(scans).toHaveBeenCalledTimes(2);
 });
 
+test('the totals are complete if the heads do not fit in one page of a scan', async () => {
+  const { shards, record, fold } = clickCluster();
+  await record(visits);
+  await fold();
+  const stored = new StoredClicks(shards, 1, () => linearizable(options));
+  const readPages = stored.pages.bind(stored);
+  vi.spyOn(stored, 'pages').mockImplementation(async (ranges) =>
+    ranges[0]?.kind === 'seriesHead' ? [{ records: [], rest: ranges[0] }] : readPages(ranges),
+  );
+  const totals = await new OrderedTotals(new ManualClock()).read(stored, links.map(linkSeries));
+  expect(totals).toEqual(links.map((_, i) => i % 4));
+});
+
 test('later clicks are included after a minute', async () => {
   const { shards, click } = clickCluster();
   const clock = new ManualClock();

@@ -49,7 +49,7 @@ export class OrderedTotals {
     const first = sorted[0] ?? '';
     const last = sorted.at(-1) ?? '';
     const { entries } = this.#covering(stored.shard, first, last) ?? (await this.#scan(stored, first, last));
-    return (await stored.heads(series)).map((head) =>
+    return (await stored.adjacentHeads(series)).map((head) =>
       (head.isErased ? [] : (entries.get(head.series) ?? []))
         .filter(({ position }) => position > head.position)
         .reduce((sum, { clicks }) => sum + clicks, kindCounts(head.totals).clicks),
