@@ -134,7 +134,7 @@ const exportedState = {
   ...optionTransferFields,
 };
 
-const exportedLink = z
+export const exportedLink = z
   .object({
     code: linkCode,
     domain: link.shape.domain,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the import and export of links.
-import type { InputOf, Json } from '@shortlink/api/operation.ts';
+import type { InputOf, Json, OutputOf } from '@shortlink/api/operation.ts';
 import { importedLink, importExportOperations } from '@shortlink/api/resources/import-export.ts';
-import type { importedVersion } from '@shortlink/api/resources/import-export.ts';
+import type { exportedLink, importedVersion } from '@shortlink/api/resources/import-export.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { validate } from '@shortlink/api/validate.ts';
 import { defined } from '@shortlink/common/assert.ts';
@@ -17,6 +17,7 @@ import type { ImportExportService } from '../../../services/links/import-export/
 import type { ImportedLink, ImportedVersion } from '../../../services/links/import-export/imported-link.ts';
 import type { SearchService } from '../../../services/links/search/search.ts';
 import type { Handlers } from '../request/handler.ts';
+import { listResponse } from '../request/list-response.ts';
 import { optionsJson } from './options-json.ts';
 import { filterOf } from './search-handlers.ts';
 
@@ -37,28 +38,22 @@ export function importExportHandlers(
       const { entries, next } = isAll
         ? await importExport.export(cursor, options)
         : await importExport.exportMatches(search, { ...filter, cursor: cursor || undefined }, options);
-      // Export the visit count even if only an earlier version of the link has a visit limit, because restoring that
-      // version restores the limit.
-      const links = entries.flatMap(({ link, versions }) => {
-        const maxVisits = link?.maxVisits ?? versions?.find((one) => one.link.maxVisits !== undefined)?.link.maxVisits;
-        return link === undefined ? [] : [maxVisits === link.maxVisits ? link : { ...link, maxVisits }];
-      });
+      const links = entries.map(countedLink).filter((link) => link !== undefined);
       const page = cursor === '' ? 'first' : 'next';
       const orderedPage = isAll && options.ifCreator === undefined ? page : undefined;
       const [totals, used] = await Promise.all([
         clicks.totals(links, { ...options, orderedPage }),
         importExport.usedVisits(links, options),
       ]);
-      const counts = new Map(
-        links.map(({ code }, i) => [code, { clicks: totals[i], usedVisits: used[i] || undefined }]),
-      );
       const withHashes = principal?.scope === 'admin';
-      return {
-        links: entries.map((entry) => entryJson(entry, counts.get(entry.code), withHashes)),
+      let position = 0;
+      const nextCounts = (): Counts => ({ clicks: totals[position], usedVisits: used[position++] || undefined });
+      const linksJson = entries.map((entry) => entryJson(entry, entry.link && nextCounts(), withHashes));
+      return listResponse('links', linksJson, {
         shortUrlBase: shortUrls.base.startsWith('http') ? shortUrls.base : undefined,
         primaryHosts: shortUrls.primaryHosts.size === 0 ? undefined : Object.fromEntries(shortUrls.primaryHosts),
         nextCursor: next,
-      };
+      } satisfies Omit<OutputOf<typeof importExportOperations.exportLinks>, 'links'>);
     },
   };
 }
@@ -102,44 +97,55 @@ function versionOf(version: Json<typeof importedVersion>): ImportedVersion {
   return { ...version, timeMs: version.at, expiresAtMs: version.expiresAt, validFromMs: version.validFrom };
 }
 
-/** A removed link has no `url`, so that an importer cannot mistake it for a live redirect. */
-function entryJson(
-  { code, link, removal, versions }: ExportEntry,
-  counts: Record<'clicks' | 'usedVisits', number | undefined> | undefined,
-  withHashes: boolean,
-) {
-  const live = removal === undefined ? link : undefined;
-  return {
-    code,
-    domain: splitCode(code).domain,
-    ...(live && stateJson(live, withHashes)),
-    blocked: link?.block === undefined || removal?.reason === 'deleted' ? undefined : true,
-    creatorId: link?.creatorId,
-    createdAt: link && formatTimestamp(originalCreationMs(link)),
-    updatedAt: link && removal?.reason !== 'deleted' ? formatTimestamp(originalUpdateMs(link)) : undefined,
-    clicks: counts?.clicks,
-    usedVisits: counts?.usedVisits,
-    ...(removal && {
-      removalReason: removal.reason,
-      removedAt: formatTimestamp(removal.timeMs),
-      expiredUrl: removal.expiredUrl,
-    }),
-    history: versions?.map(({ timeMs, action, actor, link: state }) => ({
-      at: formatTimestamp(timeMs),
-      action,
-      actor,
-      ...stateJson(state, withHashes),
-    })),
-  };
+/**
+ * Returns the link whose visits are exported. They are exported even if only an earlier version of the link has a visit
+ * limit, because restoring that version restores the limit.
+ */
+function countedLink({ link, versions }: ExportEntry): Link | undefined {
+  const maxVisits = link?.maxVisits ?? versions?.find((one) => one.link.maxVisits !== undefined)?.link.maxVisits;
+  return link === undefined || maxVisits === link.maxVisits ? link : { ...link, maxVisits };
 }
 
-function stateJson(link: Link, withHash: boolean) {
-  return {
-    url: link.url,
-    expiresAt: link.expiresAtMs === undefined ? undefined : formatTimestamp(link.expiresAtMs),
-    disabled: link.disabled,
-    ...publicAttributesOf(link),
-    ...optionsJson(link),
-    passwordHash: withHash ? link.passwordHash : undefined,
-  };
+type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
+type ExportedLink = Writable<Json<typeof exportedLink>>;
+type ExportedState = Pick<ExportedLink, 'url' | 'expiresAt' | 'disabled' | 'passwordHash'>;
+type Counts = Record<'clicks' | 'usedVisits', number | undefined>;
+
+/**
+ * A removed link has no `url`, so that an importer cannot mistake it for a live redirect. The fields are assigned one
+ * by one, because V8 adds each field that follows a spread in a literal with a slow call into its runtime.
+ */
+function entryJson({ code, link, removal, versions }: ExportEntry, counts: Counts | undefined, withHashes: boolean) {
+  const head = { code, domain: splitCode(code).domain };
+  const json: ExportedLink = link === undefined || removal !== undefined ? head : withState(head, link, withHashes);
+  if (link !== undefined) {
+    const isDeleted = removal?.reason === 'deleted';
+    if (link.block !== undefined && !isDeleted) json.blocked = true;
+    json.creatorId = link.creatorId;
+    json.createdAt = formatTimestamp(originalCreationMs(link));
+    if (!isDeleted) json.updatedAt = formatTimestamp(originalUpdateMs(link));
+  }
+  if (counts?.clicks !== undefined) json.clicks = counts.clicks;
+  if (counts?.usedVisits !== undefined) json.usedVisits = counts.usedVisits;
+  if (removal !== undefined) {
+    json.removalReason = removal.reason;
+    json.removedAt = formatTimestamp(removal.timeMs);
+    json.expiredUrl = removal.expiredUrl;
+  }
+  if (versions !== undefined)
+    json.history = versions.map(({ timeMs, action, actor, link: state }) =>
+      withState({ at: formatTimestamp(timeMs), action, actor }, state, withHashes),
+    );
+  return json;
+}
+
+/** Adds the fields that a link and its versions share to `head`. */
+function withState<Head extends object>(head: Head, link: Link, withHash: boolean): Head & ExportedState {
+  const json: Head & ExportedState = head;
+  json.url = link.url;
+  if (link.expiresAtMs !== undefined) json.expiresAt = formatTimestamp(link.expiresAtMs);
+  json.disabled = link.disabled;
+  Object.assign(json, publicAttributesOf(link), optionsJson(link));
+  if (withHash && link.passwordHash !== undefined) json.passwordHash = link.passwordHash;
+  return json;
 }
