@@ -37,6 +37,9 @@ export function tuneHeaps(
   // machine, they would also free dead buffers late.
   setFlag('--no-parallel-scavenge');
   setFlag('--no-concurrent-array-buffer-sweeping');
+  // A page of rows survives the young collections of a small heap, from which V8 would conclude that all later rows
+  // belong in the old generation. Only full collections could then free them and everything that they refer to.
+  setFlag('--no-allocation-site-pretenuring');
   // With plenty of memory, V8 would let a heap grow fourfold between collections, and stay at its peak size.
   setFlag('--heap-growing-percent=50');
   // `collectGarbage` would set this flag later, but V8 rejects cached code that was compiled under other flags.
