@@ -4,6 +4,7 @@ import { InvariantError } from '@shortlink/common/assert.ts';
 import { equalBytes } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
 import { namespaces } from '../statemachine/rows/keys.ts';
+import { sizeOfRows } from './chunk-reader.ts';
 import { ChunkWriter } from './chunk-writer.ts';
 import type { Block } from './format/block.ts';
 import { defaultChunkParameters } from './format/chunk-parameters.ts';
@@ -62,6 +63,14 @@ describe('a chunk of many links', () => {
 });
 
 describe('reading a chunk', () => {
+  it('ends a scan with the block that exceeds the byte limit', async () => {
+    const reader = await openBytes(bytes);
+    const found = await reader.scan({ gte: Uint8Array.of(0x10) }, { limit: rows.length, maxBytes: 50_000 });
+    expect(found).toEqual(rows.slice(0, found.length));
+    expect(sizeOfRows(found)).toBeGreaterThan(50_000);
+    expect(sizeOfRows(found)).toBeLessThan(100_000);
+  });
+
   it('takes one read to open it, one read of at most 32 KiB per row, and usually no read for an absent key', async () => {
     const source = new BytesSource(bytes);
     const reader = await openBytes(bytes, { source, tailBytes: summary.tailBytes });

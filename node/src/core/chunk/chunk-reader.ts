@@ -18,6 +18,8 @@ export interface ChunkRange {
 export interface ChunkScanOptions {
   /** The maximum number of rows. */
   readonly limit: number;
+  /** The scan stops after the block that brings the total size of keys and values above this limit. */
+  readonly maxBytes?: number | undefined;
   readonly reverse?: boolean | undefined;
 }
 
@@ -110,15 +112,20 @@ export class ChunkReader {
   }
 
   /** Returns a page of the rows in a range. Blocks are loaded through the `BlockLoader`. */
-  async scan(range: ChunkRange, { limit, reverse = false }: ChunkScanOptions): Promise<ChunkRow[]> {
+  async scan(
+    range: ChunkRange,
+    { limit, maxBytes = Infinity, reverse = false }: ChunkScanOptions,
+  ): Promise<ChunkRow[]> {
     const { first, end } = this.#blocksOf(range);
     const found: ChunkRow[] = [];
     const reads: Reads = new Map();
-    for (let i = first; i < end && found.length < limit; i++) {
+    let bytes = 0;
+    for (let i = first; i < end && found.length < limit && bytes <= maxBytes; i++) {
       const block = reverse ? end - 1 - (i - first) : i;
       const rows = within(this.#rowsOf(block, await this.#load(block, reads)), range);
       if (reverse) rows.reverse();
       found.push(...rows.slice(0, limit - found.length));
+      bytes += sizeOfRows(rows);
     }
     return found;
   }
@@ -213,4 +220,9 @@ function within(rows: ChunkRow[], { gte, lt }: ChunkRange): ChunkRow[] {
   const isWhole = !isBefore(rows[0], gte) && (lt === undefined || isBefore(rows.at(-1), lt));
   if (isWhole) return rows;
   return rows.filter((row) => !isBefore(row, gte) && (lt === undefined || isBefore(row, lt)));
+}
+
+/** Returns the total size of the keys and values. */
+export function sizeOfRows(rows: readonly ChunkRow[]): number {
+  return rows.reduce((bytes, { key, value }) => bytes + key.length + value.length, 0);
 }

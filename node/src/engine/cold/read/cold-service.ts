@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { sizeOfRows } from '../../../core/chunk/chunk-reader.ts';
 import type { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
 import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
@@ -160,17 +161,20 @@ export class ColdService implements ColdTier, TailSharing {
   }
 
   /** Reads the chunks of a run in order and stops when the page is full. */
-  async #pageOfRun({ chunks }: ChunkRun, range: KeyBounds, { limit, reverse }: PageNeed['scan']): Promise<HotPage> {
+  async #pageOfRun({ chunks }: ChunkRun, range: KeyBounds, scan: PageNeed['scan']): Promise<HotPage> {
+    const { limit, maxBytes, reverse } = scan;
     const wanted = chunks.filter(({ object }) => isInRange(object, range));
     if (reverse === true) wanted.reverse();
     const rows: StateRow[] = [];
+    let bytes = 0;
     for (const chunk of wanted) {
-      const rest = limit - rows.length;
-      if (rest === 0) break;
-      const read = async (reader: ChunkReader) => reader.scan(range, { limit: rest, reverse });
-      rows.push(...(await this.#options.library.with(chunk, read)));
+      const rest = { limit: limit - rows.length, maxBytes: maxBytes - bytes, reverse };
+      const found = await this.#options.library.with(chunk, async (reader) => reader.scan(range, rest));
+      for (const { key, value } of found) rows.push({ key: key.subarray(1), value });
+      bytes += sizeOfRows(found);
+      if (rows.length >= limit || bytes > maxBytes) return { rows, more: true };
     }
-    return { rows: rows.map(({ key, value }) => ({ key: key.subarray(1), value })), more: rows.length >= limit };
+    return { rows, more: false };
   }
 
   #failure(query: ColdQuery, error: unknown): ColdResponse {
