@@ -44,6 +44,10 @@ export class FeedRunner {
     });
   }
 
+  get isScanning(): boolean {
+    return this.#feed.isScanning;
+  }
+
   /** False during a scan, and while the shard is unavailable or the disk is full. */
   get isFollowing(): boolean {
     return !this.#feed.isScanning && !this.#isStalled;

@@ -37,6 +37,8 @@ interface OpenIndex {
 const catchUpMaxMs = 2000;
 /** Updates lost in a crash are read again from the log, so commits can be infrequent. */
 const commitIntervalMs = 5000;
+/** A scan changes most pages of the index within seconds, and each commit copies all changed pages. */
+const scanCommitIntervalMs = 30_000;
 
 export class Indexer {
   readonly #dependencies: IndexerDependencies;
@@ -164,11 +166,13 @@ export class Indexer {
     }
   }
 
-  #scheduleCommit(): void {
+  #scheduleCommit(uncommittedMs = commitIntervalMs): void {
     this.#cancelCommit = this.#dependencies.timers.after(commitIntervalMs, () => {
-      this.#scheduleCommit();
+      const isScanning = [...(this.#open?.runners.values() ?? [])].some((runner) => runner.isScanning);
+      const isDue = !isScanning || uncommittedMs >= scanCommitIntervalMs;
+      this.#scheduleCommit((isDue ? 0 : uncommittedMs) + commitIntervalMs);
       this.#write((open) => {
-        open.index.commit();
+        if (isDue) open.index.commit();
         this.#followShards(open);
       });
     });
