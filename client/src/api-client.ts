@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the generated route table into one typed method per HTTP operation.
 import { ackHeaders } from './ack.ts';
-import type { HeaderOptions, Route } from './api-route.ts';
+import type { CallOptions, HeaderOptions, Route } from './api-route.ts';
 import { routes } from './api-routes.gen.ts';
 import type { Methods } from './api.gen.ts';
 import { segmentOf } from './paths.ts';
 import { randomId } from './random-id.ts';
 import { nearHeader } from './routing-hint.ts';
 
-export interface ApiRequest {
+export interface ApiRequest extends CallOptions {
   readonly method: string;
   /** Starts with a slash, and includes the query. */
   readonly path: string;
@@ -18,7 +18,6 @@ export interface ApiRequest {
   readonly isAtMostOnce?: boolean;
   /** The sender may add a routing hint. */
   readonly takesHint?: boolean;
-  readonly signal?: AbortSignal | undefined;
 }
 
 type Value = string | number | boolean;
@@ -28,8 +27,8 @@ type Input = HeaderOptions & { readonly [name: string]: unknown };
 export function apiMethods(send: (request: ApiRequest) => Promise<unknown>): Methods {
   const methods = Object.entries<Route>(routes).map(([id, route]) => [
     id,
-    async (input: Input = {}, { signal }: Pick<ApiRequest, 'signal'> = {}) =>
-      send({ ...requestOf(route, input), signal }),
+    async (input: Input = {}, { signal, parse }: CallOptions = {}) =>
+      send({ ...requestOf(route, input), signal, ...(parse && { parse }) }),
   ]);
   return Object.fromEntries(methods) as Methods;
 }

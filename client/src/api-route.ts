@@ -36,6 +36,8 @@ export type AckOption = Pick<HeaderOptions, 'ack'>;
 
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
+  /** Replaces `JSON.parse` for the body of a successful response. It may keep or overwrite the bytes. */
+  readonly parse?: ((body: Uint8Array<ArrayBuffer>) => unknown) | undefined;
 }
 
 /** Lets callers pass `undefined` for optional fields, which are then omitted. */

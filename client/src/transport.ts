@@ -89,8 +89,10 @@ const slowShare = 0.7;
 const statisticsPath = /^\/api\/v1\/(?:clicks|shared-reports:read)(?:\?|$)/;
 
 export class Transport {
-  readonly api: Methods = apiMethods(async (request) => {
-    const text = await (await this.ask(request)).text();
+  readonly api: Methods = apiMethods(async ({ parse, ...request }) => {
+    const response = await this.ask(request);
+    if (parse !== undefined) return parse(new Uint8Array(await response.arrayBuffer()));
+    const text = await response.text();
     return text === '' ? undefined : (JSON.parse(text) as unknown);
   });
   readonly #options: ConnectOptions;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fuzz targets for the files that users import.
+// Fuzz targets for the files that users import, and for the pages of an export.
 import * as toml from 'smol-toml';
 import * as yaml from 'yaml';
 import { bookmarkEntries } from '../../importer/src/formats/bookmarks.ts';
@@ -7,6 +7,7 @@ import { cellsOf } from '../../importer/src/formats/csv.ts';
 import { formatOf } from '../../importer/src/formats/detect-format.ts';
 import { listsOf, parseJson, parseToml, parseYaml, tomlDocument } from '../../importer/src/formats/documents.ts';
 import { detailsOf } from '../../importer/src/formats/hyperlinks.ts';
+import { toJsonLines } from '../../importer/src/formats/json-lines.ts';
 import { entriesOfLine, jsonLayout, jsonRows } from '../../importer/src/formats/json-rows.ts';
 import { Dump } from '../../importer/src/formats/sql-dump.ts';
 import { findLayout, rowsOfTable } from '../../importer/src/formats/table.ts';
@@ -68,6 +69,12 @@ const workbook = [
 const workbookParts = ['xl/workbook.xml', 'xl/_rels/workbook.xml.rels', 'xl/sheet.xml', 'xl/_rels/sheet.xml.rels'];
 
 export const targets: readonly Target[] = [
+  textTarget(
+    'export-json-lines',
+    [JSON.stringify({ links: [{ code: 'a', url, tags: ['"]'] }, { hasPassword: true }], nextCursor: 'a' })],
+    (text) => toJsonLines(new TextEncoder().encode(text), 'links', 'hasPassword'),
+    ['SyntaxError'],
+  ),
   importTarget(
     'csv',
     `Link,Custom Link,Created,Long URL,Clicks,Tags,Status\nbit.ly/a,b.test/%C3%A9,3/25/2024 1:00 PM,${url},"1,234","['a']",Active`,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes all links as text, one page at a time.
+// Writes all links as CSV or JSON lines, one page at a time.
+import type { CallOptions } from '@shortlink/client/api-route.ts';
 import type { ExportedLink, Methods } from '@shortlink/client/api.gen.ts';
 import { hasBooleanRestriction } from '@shortlink/client/boolean-options.gen.ts';
 import { splitCode } from '@shortlink/client/codes.ts';
@@ -7,6 +8,8 @@ import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import { exportedAttributeNames } from '@shortlink/client/link-attributes.gen.ts';
 import { originalsCell, originalsHeading, textHeadings } from './fields/converted-text.ts';
 import { csvLine, guarded } from './formats/csv.ts';
+import { toJsonLines } from './formats/json-lines.ts';
+import type { JsonLines } from './formats/json-lines.ts';
 import { snakeCase } from './model/headings.ts';
 
 export const exportFormats = ['ndjson', 'csv', 'shlink-csv'] as const;
@@ -15,7 +18,8 @@ export type ExportFormat = (typeof exportFormats)[number];
 export type ExportFilter = Omit<NonNullable<Parameters<Methods['exportLinks']>[0]>, 'cursor'>;
 
 export interface ExportPage {
-  readonly text: string;
+  /** In UTF-8. */
+  readonly bytes: Uint8Array<ArrayBuffer>;
   readonly links: number;
   /** Links that the format cannot restrict, and would turn into public or permanent redirects, or would alter. */
   readonly omitted: readonly string[];
@@ -24,6 +28,8 @@ export interface ExportPage {
   /** Links whose rules, template or forwarding the format lacks. */
   readonly simplified: number;
 }
+
+type ApiPage = Awaited<ReturnType<Methods['exportLinks']>>;
 
 interface Writer {
   readonly header: string;
@@ -111,8 +117,7 @@ function isRestricted(link: ExportedLink): boolean {
   );
 }
 
-const writers: Readonly<Record<ExportFormat, Writer>> = {
-  ndjson: { header: '', line: (link) => `${JSON.stringify(link)}\n` },
+const writers: Readonly<Record<Exclude<ExportFormat, 'ndjson'>, Writer>> = {
   csv: {
     // The byte order mark makes Excel read the file as UTF-8.
     header: `\uFEFF${csvLine(Object.keys(csvColumns))}`,
@@ -132,17 +137,30 @@ const writers: Readonly<Record<ExportFormat, Writer>> = {
 export async function* exportPages(
   api: Pick<Methods, 'exportLinks'>,
   filter: ExportFilter,
-): AsyncGenerator<Awaited<ReturnType<Methods['exportLinks']>>> {
+  options?: CallOptions,
+): AsyncGenerator<ApiPage> {
   const load = (cursor?: string): ReturnType<Methods['exportLinks']> => {
-    const page = api.exportLinks({ ...filter, cursor });
+    const page = api.exportLinks({ ...filter, cursor }, options);
     // The page is awaited later, or not at all if the caller stops.
     page.catch(() => {});
     return page;
   };
   for (let next: ReturnType<typeof load> | undefined = load(); next !== undefined;) {
-    const page: Awaited<ReturnType<typeof load>> = await next;
+    const page: ApiPage = await next;
     next = page.nextCursor === undefined ? undefined : load(page.nextCursor);
     yield page;
+  }
+}
+
+/** The lines are the API's own JSON of the links, so only those with a password are parsed. */
+async function* exportJsonLines(api: Pick<Methods, 'exportLinks'>, filter: ExportFilter): AsyncGenerator<ExportPage> {
+  const parse: CallOptions['parse'] = (body) => {
+    const { rest, lines, count } = toJsonLines(body, 'links', 'hasPassword' satisfies keyof ExportedLink);
+    return { ...rest, lines, count };
+  };
+  for await (const page of exportPages(api, filter, { parse })) {
+    const { lines, count, links } = page as ApiPage & Omit<JsonLines, 'rest'>;
+    yield { bytes: lines, links: count, omitted: [], withoutHash: links.filter(lacksHash).length, simplified: 0 };
   }
 }
 
@@ -153,13 +171,14 @@ export async function* exportLinks(
   { omitExpired = false, ...filter }: ExportFilter & { readonly omitExpired?: boolean } = {},
   fallbackBase?: string,
 ): AsyncGenerator<ExportPage> {
+  if (format === 'ndjson') return yield* exportJsonLines(api, filter);
   const writer = writers[format];
   let { header } = writer;
   const isReserved = ({ removalReason }: ExportedLink): boolean =>
     format === 'csv' && !omitExpired && removalReason === 'expired';
   for await (const { links: page, shortUrlBase = fallbackBase, primaryHosts = {} } of exportPages(api, filter)) {
     const rows = omitExpired ? page : page.map(withLastVersion);
-    const links = format === 'ndjson' ? page : rows.filter((link) => !isDead(link) || isReserved(link));
+    const links = rows.filter((link) => !isDead(link) || isReserved(link));
     const hosts = new Map(Object.entries(primaryHosts));
     const defaultBase = shortUrlBase && `${shortUrlBase.replace(/\/+$/, '')}/`;
     const lines = links.map((link) => {
@@ -169,7 +188,7 @@ export async function* exportLinks(
     const omitted = links.filter((_, i) => lines[i] === undefined).map(({ code }) => code);
     const isShlink = format === 'shlink-csv';
     yield {
-      text: header + lines.join(''),
+      bytes: new TextEncoder().encode(header + lines.join('')),
       links: links.length - omitted.length,
       omitted,
       withoutHash: isShlink ? 0 : links.filter(lacksHash).length,

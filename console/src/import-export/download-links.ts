@@ -15,7 +15,7 @@ export async function downloadLinks(
   const parts: Blob[] = [];
   let [links, omitted, withoutHash, simplified] = [0, 0, 0, 0];
   for await (const page of exportLinks(api, format, filter, shortUrl(''))) {
-    parts.push(new Blob([page.text]));
+    parts.push(new Blob([page.bytes]));
     omitted += page.omitted.length;
     links += page.links;
     withoutHash += page.withoutHash;

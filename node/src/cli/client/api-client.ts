@@ -172,7 +172,7 @@ function mayHaveExecuted({ isConnectionRefused, isRejected }: Extract<Reply, Fai
 async function attempt(
   api: Api,
   endpoint: string,
-  { path, headers, body, ...init }: ApiRequest & { readonly signal: AbortSignal },
+  { path, headers, body, parse, ...init }: ApiRequest & { readonly signal: AbortSignal },
   hinted: HintedAttempt,
 ): Promise<Reply> {
   const url = `${endpoint.replace(/\/$/, '')}${path}`;
@@ -180,7 +180,7 @@ async function attempt(
   const team = api.team === undefined ? {} : { [teamHeader]: api.team };
   const ack = ackHeaders(init.method === 'GET' ? undefined : api.ack);
   let response: Response;
-  let text: string;
+  let bytes: Uint8Array<ArrayBuffer>;
   try {
     const send = async (hint: object): Promise<Response> =>
       fetch(url, {
@@ -192,13 +192,13 @@ async function attempt(
       });
     response = await hinted(send);
     reportHeaders(api, response.headers);
-    if (isRequestedImage(response, headers)) return { result: new Uint8Array(await response.arrayBuffer()) };
-    text = await response.text();
+    bytes = new Uint8Array(await response.arrayBuffer());
   } catch (error) {
     const { reason, isConnectionRefused } = networkFailure(error);
     return { failure: `${url}: ${reason}`, isConnectionRefused };
   }
-  return replyOf(url, response, parseObject(text));
+  if (isRequestedImage(response, headers)) return { result: bytes };
+  return replyOf(url, response, parseObject(bytes, response.ok ? parse : undefined));
 }
 
 function isRequestedImage({ ok, headers }: Response, sent: ApiRequest['headers']): boolean {
@@ -248,9 +248,9 @@ function hasType(problem: JsonRecord | undefined, name: string): boolean {
   return textOf(problem?.['type'])?.endsWith(`/${name}`) === true;
 }
 
-function parseObject(text: string): JsonRecord | undefined {
+function parseObject(bytes: Uint8Array<ArrayBuffer>, parse: ApiRequest['parse']): JsonRecord | undefined {
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = parse === undefined ? JSON.parse(new TextDecoder().decode(bytes)) : parse(bytes);
     return isRecord(value) ? value : undefined;
   } catch {
     return undefined;

@@ -76,14 +76,14 @@ export const exportCommand = command({
     }
     const pages = exportLinks(api, format, { ...filter, omitExpired: flags['omit-expired'] });
     let [count, locked, plain] = [0, 0, 0];
-    async function* texts(): AsyncGenerator<string> {
-      for await (const { text, links, omitted, withoutHash, simplified } of pages) {
+    async function* parts(): AsyncGenerator<Uint8Array> {
+      for await (const { bytes, links, omitted, withoutHash, simplified } of pages) {
         clearProgress(io);
         for (const code of omitted)
           io.err(`shortlink: omitted ${code}, because Shlink would alter it or import it without its restriction`);
         locked += withoutHash;
         plain += simplified;
-        yield text;
+        yield bytes;
         showProgress(io, `${(count += links)} links`, 0, 0);
       }
       clearProgress(io);
@@ -93,7 +93,7 @@ export const exportCommand = command({
           `shortlink: omitted the password of ${counted(locked, 'link')}, which will be imported as disabled; export with an admin token to keep the passwords`,
         );
     }
-    await write(io, out, texts());
+    await write(io, out, parts());
     report(io, out, count);
   },
 });
@@ -114,10 +114,10 @@ function report(io: Io, out: string, count: number): void {
   if (out !== '-') io.err(`exported ${counted(count, 'link')} to ${out}`);
 }
 
-export async function write(io: Io, out: string, texts: AsyncIterable<string>): Promise<void> {
-  if (out !== '-') return writeWhole(out, texts);
-  for await (const text of texts) {
-    io.outBytes(utf8(text));
+export async function write(io: Io, out: string, parts: AsyncIterable<string | Uint8Array>): Promise<void> {
+  if (out !== '-') return writeWhole(out, parts);
+  for await (const part of parts) {
+    io.outBytes(typeof part === 'string' ? utf8(part) : part);
     await io.outDrained?.();
     if (io.isOutputGone()) return;
   }
@@ -127,11 +127,11 @@ export async function write(io: Io, out: string, texts: AsyncIterable<string>): 
  * Writes to a temporary file and renames it, so that a failed export neither leaves a partial file nor damages an
  * existing one. Devices and pipes are written directly.
  */
-async function writeWhole(path: string, texts: AsyncIterable<string>): Promise<void> {
+async function writeWhole(path: string, content: AsyncIterable<string | Uint8Array>): Promise<void> {
   const isRegular = (await stat(path).catch(() => undefined))?.isFile() ?? true;
   const part = isRegular ? `${path}.${process.pid}.part` : path;
   try {
-    await pipeline(texts, createWriteStream(part, { flush: isRegular, mode: 0o600 }));
+    await pipeline(content, createWriteStream(part, { flush: isRegular, mode: 0o600 }));
     if (isRegular) await rename(part, path);
   } catch (error) {
     if (isRegular) await rm(part, { force: true });
