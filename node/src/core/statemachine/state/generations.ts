@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a shard's hot rows from RocksDB, merging its generations so that the newest row of each key wins.
 import { defined } from '@shortlink/common/assert.ts';
-import { compareBytes } from '@shortlink/common/bytes.ts';
+import { compareBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { generationKey, generationRange, keySuffix } from '../rows/keys.ts';
 import type { Namespace, ShardScope } from '../rows/keys.ts';
 import type { GenerationInfo } from './shard-state.ts';
@@ -58,10 +58,24 @@ export interface HotPage {
 
 /** Returns one page of the merged view of all generations. */
 export function hotScan(tier: HotTier, namespace: Namespace, scan: HotScan): HotPage {
-  return mergePages(
-    tier.generations.map(({ id }) => scanGeneration(tier, namespace, id, scan)),
-    scan,
-  );
+  const pages: HotPage[] = [];
+  let rest = scan;
+  for (const { id } of tier.generations.toReversed()) {
+    const page = scanGeneration(tier, namespace, id, rest);
+    pages.unshift(page);
+    rest = scanUpTo(page, rest);
+  }
+  return mergePages(pages, scan);
+}
+
+/**
+ * Ends a scan at the last row of a full page from another source, because `mergePages` discards the rows after it. This
+ * saves the most if the largest source, which is usually the oldest, is read first.
+ */
+export function scanUpTo({ rows, more }: HotPage, scan: HotScan): HotScan {
+  if (!more) return scan;
+  const { key } = defined(rows.at(-1), 'last row of a full page');
+  return scan.reverse === true ? { ...scan, gte: key } : { ...scan, lt: keyAfter(key) };
 }
 
 /** Merges pages of the same scan into one page. `pages` must be ordered from the newest source to the oldest. */

@@ -9,7 +9,7 @@ import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import type { ColdFound, ColdNeed } from '../../../core/statemachine/reads/base/cold-overlay.ts';
 import type { ShardScope } from '../../../core/statemachine/rows/keys.ts';
-import { mergePages } from '../../../core/statemachine/state/generations.ts';
+import { mergePages, scanUpTo } from '../../../core/statemachine/state/generations.ts';
 import type { HotPage } from '../../../core/statemachine/state/generations.ts';
 import type { StateRow } from '../../../core/statemachine/state/state-reader.ts';
 import type { Clock, Timers } from '../../../ports/clock.ts';
@@ -135,10 +135,15 @@ export class ColdService implements ColdTier, TailSharing {
   }
 
   async #page(runs: readonly ChunkRun[], { namespace, scan }: PageNeed): Promise<HotPage> {
-    const gte = chunkKey(namespace, scan.gte);
-    const lt = scan.lt === undefined ? Uint8Array.of(namespace + 1) : chunkKey(namespace, scan.lt);
     const pages: HotPage[] = [];
-    for (const run of runs) pages.push(await this.#pageOfRun(run, { gte, lt }, scan));
+    let rest = scan;
+    for (const run of runs.toReversed()) {
+      const gte = chunkKey(namespace, rest.gte);
+      const lt = rest.lt === undefined ? Uint8Array.of(namespace + 1) : chunkKey(namespace, rest.lt);
+      const page = await this.#pageOfRun(run, { gte, lt }, rest);
+      pages.unshift(page);
+      rest = scanUpTo(page, rest);
+    }
     return mergePages(pages, scan);
   }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the newest version of a row in RocksDB and in chunks.
 import type { Namespace } from '../../rows/keys.ts';
-import { hotGet, hotGetMany, hotScan, mergePages } from '../../state/generations.ts';
+import { hotGet, hotGetMany, hotScan, mergePages, scanUpTo } from '../../state/generations.ts';
 import type { HotPage, HotScan, HotTier } from '../../state/generations.ts';
 import type { ColdOverlay } from './cold-overlay.ts';
 
@@ -41,5 +41,5 @@ export function scanRows(tiers: Tiers, namespace: Namespace, scan: HotScan): Hot
 export function scanKnownRows(tiers: Tiers, namespace: Namespace, scan: HotScan): HotPage | undefined {
   if (tiers.cold === undefined) return hotScan(tiers, namespace, scan);
   const cold = tiers.cold.page(namespace, scan);
-  return cold && mergePages([hotScan(tiers, namespace, scan), cold], scan);
+  return cold && mergePages([hotScan(tiers, namespace, scanUpTo(cold, scan)), cold], scan);
 }
