@@ -8,11 +8,13 @@ import { defined } from '@shortlink/common/assert.ts';
 import { CreateLinkRequestSchema, LinksService } from '@shortlink/proto/links.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { rowSource } from '../load/rows.ts';
+import type { Row } from '../load/rows.ts';
 import type { Target } from '../load/target.ts';
 import { callUnary } from '../wire/grpc-unary.ts';
 import { Http2Connection } from '../wire/http2-connection.ts';
 
 const durable = 'fsync of the log on 2 of 3 nodes';
+const httpClients = 'one keep-alive HTTP/1.1 connection per client to the leader';
 /** The number of HTTP/2 connections, which is the same as for the etcd target. */
 const channels = 3;
 
@@ -53,33 +55,65 @@ export function httpCreateTarget(
   seed: number,
   { hasKeys = false } = {},
 ): Target {
-  let runs = 0;
   return {
     name: hasKeys ? 'shortlink, HTTP with key' : 'shortlink, HTTP',
     durable,
-    clients: `POST /api/v1/links ${hasKeys ? 'with' : 'without'} an Idempotency-Key, one keep-alive HTTP/1.1 connection per client to the leader`,
+    clients: `POST /api/v1/links ${hasKeys ? 'with' : 'without'} an Idempotency-Key, ${httpClients}`,
     pids: cluster.pids,
-    open: async () => {
-      const nextRow = rowSource(seed + runs++);
-      const api = new URL(defined(cluster.nodes[0], 'a node').api);
-      const head = `POST /api/v1/links HTTP/1.1\r\nHost: ${api.host}\r\nContent-Type: application/json\r\n`;
-      const connections = new Map<number, HttpConnection>();
-      return {
-        operate: async (client) => {
-          const known = connections.get(client);
-          const connection = known?.isOpen() === true ? known : await openConnection(api);
-          connections.set(client, connection);
-          const { url, creatorId } = nextRow();
-          const body = JSON.stringify({ url, creatorId });
-          const key = hasKeys ? `Idempotency-Key: ${randomUUID().replaceAll('-', '')}\r\n` : '';
-          const status = await connection.send(`${head}${key}Content-Length: ${body.length}\r\n\r\n${body}`);
-          if (status !== 201) throw new Error(`status ${status}`);
-        },
-        close: async () => {
-          for (const connection of connections.values()) connection.close();
-        },
-      };
-    },
+    open: httpSessions(cluster, seed, { path: '/api/v1/links', hasKeys, bodyOf: newLink, status: 201 }),
+  };
+}
+
+/** Creates `size` links with each `POST /api/v1/links:batch` to the first node. An operation is one request. */
+export function httpBatchTarget(cluster: Pick<TestCluster, 'nodes' | 'pids'>, seed: number, size: number): Target {
+  const bodyOf = (nextRow: () => Row): object => ({ links: Array.from({ length: size }, () => newLink(nextRow)) });
+  return {
+    name: 'shortlink, HTTP batch',
+    durable,
+    clients: `POST /api/v1/links:batch with ${size} links, ${httpClients}`,
+    pids: cluster.pids,
+    open: httpSessions(cluster, seed, { path: '/api/v1/links:batch', hasKeys: false, bodyOf, status: 200 }),
+  };
+}
+
+function newLink(nextRow: () => Row): object {
+  const { url, creatorId } = nextRow();
+  return { url, creatorId };
+}
+
+interface HttpRequests {
+  readonly path: string;
+  readonly hasKeys: boolean;
+  readonly bodyOf: (nextRow: () => Row) => object;
+  /** The status of a successful response. */
+  readonly status: number;
+}
+
+function httpSessions(
+  cluster: Pick<TestCluster, 'nodes'>,
+  seed: number,
+  { path, hasKeys, bodyOf, status }: HttpRequests,
+): Target['open'] {
+  let runs = 0;
+  return async () => {
+    const nextRow = rowSource(seed + runs++);
+    const api = new URL(defined(cluster.nodes[0], 'a node').api);
+    const head = `POST ${path} HTTP/1.1\r\nHost: ${api.host}\r\nContent-Type: application/json\r\n`;
+    const connections = new Map<number, HttpConnection>();
+    return {
+      operate: async (client) => {
+        const known = connections.get(client);
+        const connection = known?.isOpen() === true ? known : await openConnection(api);
+        connections.set(client, connection);
+        const body = JSON.stringify(bodyOf(nextRow));
+        const key = hasKeys ? `Idempotency-Key: ${randomUUID().replaceAll('-', '')}\r\n` : '';
+        const received = await connection.send(`${head}${key}Content-Length: ${body.length}\r\n\r\n${body}`);
+        if (received !== status) throw new Error(`status ${received}`);
+      },
+      close: async () => {
+        for (const connection of connections.values()) connection.close();
+      },
+    };
   };
 }
 

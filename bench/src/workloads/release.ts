@@ -14,7 +14,7 @@ import { interleave } from '../report/rounds.ts';
 import { latestRelease, releaseBuild } from '../shortlink/build.ts';
 import { untilCounted } from '../shortlink/click-counts.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
-import { httpCreateTarget } from '../shortlink/request-targets.ts';
+import { httpBatchTarget, httpCreateTarget } from '../shortlink/request-targets.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
@@ -57,6 +57,8 @@ interface Workload {
 const streamTarget = async (cluster: TestCluster): Promise<Target> => createTarget(cluster, seed);
 const httpTarget = async (cluster: TestCluster): Promise<Target> => httpCreateTarget(cluster, seed);
 const keyedTarget = async (cluster: TestCluster): Promise<Target> => httpCreateTarget(cluster, seed, { hasKeys: true });
+/** The batches of all clients together must take much less time than a round. */
+const batchTarget = (size: number) => async (cluster: TestCluster) => httpBatchTarget(cluster, seed, size);
 
 const workloads: readonly Workload[] = [
   { workload: 'redirect', clients: 64, targetOf: redirectTarget, countsClicks: true },
@@ -67,6 +69,8 @@ const workloads: readonly Workload[] = [
   { workload: 'create, HTTP with key', clients: 256, targetOf: keyedTarget },
   { workload: 'create, HTTP', clients: 256, targetOf: httpTarget },
   { workload: 'create, gRPC stream', clients: 256, targetOf: streamTarget },
+  { workload: 'batch of 250, HTTP', clients: 1, targetOf: batchTarget(250), aim: 0.9 },
+  { workload: 'batch of 20, HTTP', clients: 64, targetOf: batchTarget(20), aim: 0.9 },
 ];
 
 export async function benchRelease(plan: ReleasePlan, processes: Processes): Promise<Comparison[]> {
@@ -78,7 +82,7 @@ export async function benchRelease(plan: ReleasePlan, processes: Processes): Pro
   const oldLinks = plan.isSelected(oldLinksRow) ? [await compareOldLinks(plan, release, processes)] : [];
   if (selected.length > 0) return [...oldLinks, ...(await compareClusters(plan, release, selected, processes))];
   if (oldLinks.length === 0)
-    plan.note('--rows matches no row of the release workload; try redirect, unknown, old links, HTTP or gRPC');
+    plan.note('--rows matches no row of the release workload; try redirect, unknown, old links, HTTP, batch or gRPC');
   return oldLinks;
 }
 
