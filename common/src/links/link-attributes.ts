@@ -397,7 +397,8 @@ export function attributeBytes(link: LinkAttributes): number {
   for (const name of attributeNamesIn(link)) {
     const value = name === 'rules' ? undefined : link[name];
     if (value === undefined) continue;
-    for (const item of typeof value === 'object' ? value : [value]) bytes += utf8Length(String(item)) + framingBytes;
+    if (typeof value !== 'object') bytes += utf8Length(String(value)) + framingBytes;
+    else for (const label of value) bytes += utf8Length(label) + framingBytes;
   }
   return bytes;
 }
@@ -407,6 +408,14 @@ export function normalizeTag(tag: string): string {
   return tag.trim().toLowerCase().normalize('NFC');
 }
 
+/** Returns the stored form of a list of labels, which has no repeated or empty ones. */
+export function normalizeLabels(given: readonly string[]): readonly string[] {
+  const labels = new Set<string>();
+  for (const label of given) labels.add(normalizeTag(label));
+  labels.delete('');
+  return [...labels];
+}
+
 /** Returns the stored form of a value. */
 export function normalizeAttribute(name: LinkAttributeName, value: AttributeValue | null): AttributeValue {
   const { kind } = linkAttributes[name];
@@ -414,7 +423,7 @@ export function normalizeAttribute(name: LinkAttributeName, value: AttributeValu
   if (typeof value === 'string') return kind === 'line' ? value.trim() : value.replaceAll(/\r\n?/g, '\n');
   if (kind === 'rules') return (value as AttributeValues['rules']).map(normalizeRule);
   if (kind !== 'labels') return value;
-  return [...new Set((value as AttributeValues['labels']).map(normalizeTag))].filter((label) => label !== '');
+  return normalizeLabels(value as AttributeValues['labels']);
 }
 
 const forbidden = {

@@ -5,7 +5,7 @@ import {
   attributeLister,
   attributeProblem,
   maxLabels,
-  normalizeTag,
+  normalizeLabels,
   publicAttributeNames,
   publicAttributes,
 } from '@shortlink/common/links/link-attributes.ts';
@@ -16,6 +16,8 @@ type Descriptions = Pick<LinkAttributeChanges, PublicAttributeName>;
 const isList = (name: PublicAttributeName): number => Number(publicAttributes[name].kind === 'labels');
 /** The order of the warnings. */
 const textsFirstIn = attributeLister(publicAttributeNames.toSorted((a, b) => isList(a) - isList(b)));
+
+const controlCharacters = /[^\P{Cc}\t\r\n]/gu;
 
 /** Adds a warning for each value that loses content. */
 export function fitDescriptions(row: Descriptions, warnings: string[]): Descriptions {
@@ -33,11 +35,11 @@ function fitText(name: PublicAttributeName, text: string, warnings: string[]): s
   if (name === 'externalId' || name === 'cardImageUrl') return text;
   const fitted = truncated(text.toWellFormed(), publicAttributes[name].maxBytes);
   if (fitted.length < text.length) warnings.push(`the ${name} ${name.endsWith('s') ? 'were' : 'was'} shortened`);
-  return fitted.replaceAll(/[^\P{Cc}\t\r\n]/gu, ' ');
+  return fitted.replace(controlCharacters, ' ');
 }
 
 function fitLabels(name: PublicAttributeName, given: readonly string[], warnings: string[]): readonly string[] {
-  const all = [...new Set(given.map(normalizeTag))].filter((label) => label !== '');
+  const all = normalizeLabels(given);
   const labels = all.filter((label) => attributeProblem(name, [label]) === undefined).slice(0, maxLabels);
   const ignored = all.length - labels.length;
   // The flag takes one label, so its name is the singular.

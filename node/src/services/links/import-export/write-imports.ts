@@ -34,7 +34,11 @@ export async function writeImports(
   const importMark = actor?.writeOwner === undefined ? importMarks.byEditor : importMarks.byOwner;
   const marked = (link: Link): Link => ({ ...link, importMark });
   const commands = plans.map((plan) => commandOf(context, plan, marked)).filter((command) => command !== undefined);
-  await recordAliases(context, commands.flatMap(latestStateOf), { deadlineMs });
+  await recordAliases(
+    context,
+    commands.map(latestStateOf).filter((state) => state !== undefined),
+    { deadlineMs },
+  );
   const actors = actorsOf([actor]);
   const taken = new Set<string>();
   const writes = [...Map.groupBy(commands, ({ code }) => shardOfCode(map, code))].flatMap(([shard, own]) =>
@@ -71,9 +75,9 @@ function commandOf(
 }
 
 /** For a removed link, this is the first version of its history, if there is one. */
-function latestStateOf(command: ImportCommand): readonly Pick<Link, 'code' | 'url'>[] {
+function latestStateOf(command: ImportCommand): Pick<Link, 'code' | 'url'> | undefined {
   const link = command.type === 'replaceLink' ? command.link : (command.link ?? command.versions[0]?.link);
-  return link === undefined ? [] : [{ code: command.code, url: link.url }];
+  return link && { code: command.code, url: link.url };
 }
 
 function bytesOf(command: ImportCommand): number {

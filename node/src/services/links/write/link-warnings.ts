@@ -26,9 +26,12 @@ export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false):
   // Only an imported or older link has this problem. An import keeps it, because its code may be printed.
   const pathProblem = pathOptionsProblem(code, link);
   if (pathProblem !== undefined) warnings.push(pathProblem.message);
-  const destinations = [link.url, link.expiredUrl ?? '', ...rules.map(({ url }) => url)];
-  warnings.push(...loopWarnings(policy.destinations, [...destinations, urlTemplate]));
-  const literal = destinations.map((url) => placeholder.exec(url)?.[0]).find((found) => found !== undefined);
+  const destinations = link.expiredUrl === undefined ? [link.url] : [link.url, link.expiredUrl];
+  for (const { url } of rules) destinations.push(url);
+  warnings.push(
+    ...loopWarnings(policy.destinations, urlTemplate === undefined ? destinations : [...destinations, urlTemplate]),
+  );
+  const literal = destinations.find((url) => placeholder.test(url))?.match(placeholder)?.[0];
   if (literal !== undefined) {
     const text = literal.replace('%7B', '{').replace('%7D', '}');
     warnings.push(`"${text}" in the destination is sent as it is, because only urlTemplate has placeholders`);
