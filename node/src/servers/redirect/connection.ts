@@ -33,7 +33,7 @@ export interface ConnectionContext extends ResponderContext {
 }
 
 /** A lookup in the link cache is faster than this, and one in a chunk is slower. */
-const slowLookupMs = 0.025;
+const slowLookupMs = 0.015;
 /** The objects of a pending request, and its form. */
 const overheadBytes = 2048;
 const noHead: RequestHead = { bytes: Buffer.alloc(0), start: 0, end: 0 };
