@@ -4,8 +4,8 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 const wideStepBits = 32;
 
 /**
- * Reads the bit-packed numbers written by `BitWriter`. Reading past the last byte yields zeros instead of throwing; the
- * `end` method detects such a read.
+ * Reads the bit-packed numbers written by `BitWriter`. Reading past the last number does not throw; the `end` method
+ * detects such a read.
  */
 export class BitReader {
   /** The position in bits. */
@@ -25,11 +25,11 @@ export class BitReader {
   }
 
   /**
-   * Checks that everything was read and that the remaining bits of the last byte are zeros.
+   * Checks that everything before `endByte` was read, and that the remaining bits of the last byte are zeros.
    * @throws DecodeError
    */
-  end(): void {
-    const left = this.#bytes.length * 8 - this.position;
+  end(endByte: number): void {
+    const left = endByte * 8 - this.position;
     if (left < 0 || left >= 8) throw new DecodeError(`${left} unexpected bits after the end of a column`);
     if (this.#read(left) !== 0) throw new DecodeError('a column has nonzero padding');
   }

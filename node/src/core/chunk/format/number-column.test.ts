@@ -14,7 +14,8 @@ describe('a number column', () => {
       fc.property(numbers, (values) => {
         const bytes = encodeNumbers(values);
         expect([...decodeNumbers(bytes, values.length)]).toEqual(values);
-        const column = new NumberColumn(bytes, values.length);
+        // The bytes around a column must not affect its values.
+        const column = new NumberColumn(Uint8Array.of(0xff, ...bytes, 0xff, 0xff), values.length, 1, 1 + bytes.length);
         expect(values.map((_, i) => column.at(i))).toEqual(values);
       }),
     );

@@ -46,23 +46,27 @@ export class NumberColumn {
   readonly count: number;
   readonly #bytes: Uint8Array;
   readonly #start: number;
+  readonly #end: number;
   readonly #base: number;
   /** The number of bits per value, or undefined if the column uses a Rice code. */
   readonly #width: number | undefined;
   readonly #parameter: number;
 
   /**
-   * Reads the column header.
+   * Reads the header of the column from `start` to `end`. A lookup opens several columns, and a view of each would
+   * cost more than reading its value.
    *
    * @throws DecodeError, which the methods may also throw.
    */
-  constructor(bytes: Uint8Array, count: number) {
-    const head = new ByteReader(bytes);
+  constructor(bytes: Uint8Array, count: number, start = 0, end = bytes.length) {
+    const head = new ByteReader(bytes, start);
     const mode = count === 0 ? 0 : head.uint8();
     this.count = count;
     this.#bytes = bytes;
     this.#base = count === 0 ? 0 : head.varint();
     this.#start = head.offset;
+    this.#end = end;
+    if (this.#start > end) throw new DecodeError('a column ends within its header');
     this.#width = mode < riceMode ? mode : undefined;
     this.#parameter = mode - riceMode;
     if ((this.#width ?? this.#parameter) > safeBits) throw new DecodeError(`unknown column mode ${mode}`);
@@ -83,7 +87,7 @@ export class NumberColumn {
     } else {
       for (let i = 0; i < this.count; i++) target[i] = convert(this.#next(bits));
     }
-    bits.end();
+    bits.end(this.#end);
   }
 
   at(index: number): number {
@@ -112,7 +116,7 @@ export class NumberColumn {
   }
 
   #checkWithin(bits: BitReader): void {
-    if (bits.position > this.#bytes.length * 8) throw new DecodeError('a column ends before its last value');
+    if (bits.position > this.#end * 8) throw new DecodeError('a column ends before its last value');
   }
 
   #next(bits: BitReader): number {

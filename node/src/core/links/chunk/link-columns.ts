@@ -120,10 +120,12 @@ export class LinkColumns {
   }
 
   #openColumn(position: number, hasValue: (kind: number) => boolean): StoredColumn {
-    const bytes = new ByteReader(this.#block, defined(this.#offsets[position], 'a column')).bytes();
+    const reader = new ByteReader(this.#block, defined(this.#offsets[position], 'a column'));
+    const length = reader.varint();
     const has = this.#allKinds(hasValue) ? undefined : hasValue;
     const count = has === undefined ? this.#rowCount : this.countRows(has);
-    return { numbers: new NumberColumn(bytes, count), has, row: 0, valueIndex: 0, values: undefined, reads: 0 };
+    const numbers = new NumberColumn(this.#block, count, reader.offset, reader.offset + length);
+    return { numbers, has, row: 0, valueIndex: 0, values: undefined, reads: 0 };
   }
 
   /** Uses a loop, because V8 does not inline `every` of a typed array. */
