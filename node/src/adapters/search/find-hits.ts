@@ -12,6 +12,11 @@ import type { QueryTerm } from './terms.ts';
  * returns the first match. For a common prefix, it is therefore faster to test rows one by one until the page is full.
  */
 const commonPrefixLinks = 30_000;
+/**
+ * If an index narrows a query to at most this many links, the query examines all of them. Otherwise, it follows the
+ * requested order until the page is full, which takes longer the fewer links match.
+ */
+export const shortListLinks = 10_000;
 const maxRowId = 2n ** 63n - 1n;
 
 /** The column and index of the table `clicks` for each field by which hits can be ranked. */
@@ -35,7 +40,19 @@ function lacksClicksWith(test: string): string {
 interface Query {
   readonly terms: readonly QueryTerm[];
   readonly condition: string;
+  /** Set if the condition limits the time at which the status changes. */
+  readonly changesByMs?: number | undefined;
   readonly isOldestFirst?: boolean;
+}
+
+interface Plan {
+  /** The clauses that select the matches. */
+  readonly from: string;
+  readonly values: readonly SQLInputValue[];
+  /** The column by which the matches can be ordered without sorting. */
+  readonly id: string;
+  /** Returns whether the clauses examine at most `shortListLinks` links. */
+  readonly isShort: () => boolean;
 }
 
 function queryOf(filter: LinkFilter): Query | undefined {
@@ -44,8 +61,8 @@ function queryOf(filter: LinkFilter): Query | undefined {
   const conditions = [hasStatus(statuses)];
   if (unusedSinceMs !== undefined) conditions.push(lacksClicksWith(`last_ms >= ${unusedSinceMs}`));
   if (createdBeforeMs !== undefined) conditions.push(`id >> ${sequenceBits} < ${createdBeforeMs}`);
-  if (changesByMs !== undefined) conditions.push(`id IN (SELECT id FROM links WHERE until_ms <= ${changesByMs})`);
-  return terms && { terms, condition: conditions.join(' AND ') };
+  if (changesByMs !== undefined) conditions.push(`until_ms <= ${changesByMs}`);
+  return terms && { terms, condition: conditions.join(' AND '), changesByMs };
 }
 
 export function findHits(db: DatabaseSync, filter: LinkFilter, limit: number, after?: SearchHit): SearchHit[] {
@@ -107,12 +124,12 @@ export function findHitsByRelevance(
 
 /** `A` is the character after `@`. */
 function exactHits(db: DatabaseSync, query: Query, codes: readonly string[]): SearchHit[] {
-  const { tests, patterns } = rowTests(query);
+  const { from, values } = withoutPostings(query);
   const statement = db.prepare(`
-    SELECT id >> ${sequenceBits} AS created_ms, create_revision, code FROM links
-    WHERE (code = ? OR (code > ? AND code < ?)) AND ${tests}`);
+    SELECT id >> ${sequenceBits} AS created_ms, create_revision, code
+    ${from} AND (code = ? OR (code > ? AND code < ?))`);
   return codes
-    .flatMap((one) => statement.all(one, `${one}@`, `${one}A`, ...patterns))
+    .flatMap((one) => statement.all(...values, one, `${one}@`, `${one}A`))
     .map((row) => ({ ...hitOf(row), isExact: true }))
     .sort(newestFirst);
 }
@@ -134,22 +151,27 @@ export function findRankedHits(db: DatabaseSync, filter: LinkFilter, page: Ranke
 
 function clickedHits(db: DatabaseSync, query: Query, { by, limit, after }: RankedPage): SearchHit[] {
   const { column, index } = rankings[by];
-  const { tests, patterns } = rowTests(query);
+  const planned = plan(db, query);
+  const isShort = planned.isShort();
+  const { from, values } = isShort ? planned : withoutPostings(query);
+  const matches = `(SELECT id, create_revision, code ${from})`;
+  // SQLite reads the left side of a CROSS JOIN first.
+  const tables = isShort ? `${matches} CROSS JOIN clicks` : `clicks INDEXED BY ${index} CROSS JOIN ${matches}`;
   const statement = db.prepare(`
     SELECT id >> ${sequenceBits} AS created_ms, create_revision, code, ${column}
-    FROM clicks INDEXED BY ${index} CROSS JOIN links USING (code, create_revision)
-    WHERE ${column} > 0 AND (${column}, clicks.code) < (?, ?) AND ${tests}
+    FROM ${tables} USING (code, create_revision)
+    WHERE ${column} > 0 AND (${column}, clicks.code) < (?, ?)
     ORDER BY ${column} DESC, clicks.code DESC LIMIT ?`);
   return statement
-    .all(after?.[by] ?? maxRowId, after?.code ?? '', ...patterns, limit)
+    .all(...values, after?.[by] ?? maxRowId, after?.code ?? '', limit)
     .map((row) => ({ ...hitOf(row), [by]: Number(row[column]) }));
 }
 
-/** Returns the SQL that tests a row against the query without using the postings. */
-function rowTests({ terms, condition }: Query): { readonly tests: string; readonly patterns: readonly string[] } {
+/** Returns the clauses that select the matches by testing rows, so that another index can supply the candidates. */
+function withoutPostings({ terms, condition }: Query): Pick<Plan, 'from' | 'values'> {
   return {
-    tests: condition + " AND instr(terms || ' ', ?)".repeat(terms.length),
-    patterns: terms.map(({ term, isPrefix }) => ` ${term}${isPrefix ? '' : ' '}`),
+    from: `FROM links WHERE ${condition} ${" AND instr(terms || ' ', ?)".repeat(terms.length)}`,
+    values: terms.map(({ term, isPrefix }) => ` ${term}${isPrefix ? '' : ' '}`),
   };
 }
 
@@ -182,11 +204,15 @@ function pageOf(db: DatabaseSync, query: Query, limit: number, after: SearchHit 
   return hits.slice(0, limit).sort((a, b) => (isOldestFirst ? newestFirst(b, a) : newestFirst(a, b)));
 }
 
-/** Returns the clauses that select the matches, and the column by which they can be ordered without sorting. */
-function plan(
-  db: DatabaseSync,
-  { terms, condition }: Query,
-): { readonly from: string; readonly id: string; readonly values: readonly SQLInputValue[] } {
+/** Chooses where the candidates come from: the links whose status changes soon, the postings, or all links. */
+function plan(db: DatabaseSync, query: Query): Plan {
+  const { terms, condition, changesByMs } = query;
+  const changing = changesByMs === undefined ? undefined : `SELECT id FROM links WHERE until_ms <= ${changesByMs}`;
+  if (changing !== undefined && isShortList(db, changing)) {
+    // Combined with the postings, this list would make FTS5 search them again for each ID.
+    const { from, values } = withoutPostings(query);
+    return { from: `${from} AND id IN (${changing})`, values, id: 'id', isShort: () => true };
+  }
   const common = terms.filter(({ term, isPrefix }) => isPrefix && estimateLinks(db, term) > commonPrefixLinks);
   const match = terms
     .filter((term) => !common.includes(term))
@@ -195,7 +221,12 @@ function plan(
   const [source, id] =
     match === '' ? ['links', 'id'] : ['postings(?) CROSS JOIN links ON id = postings.rowid', 'postings.rowid'];
   const from = `FROM ${source} WHERE ${condition} ${' AND instr(links.terms, ?)'.repeat(common.length)}`;
-  return { from, id, values: [...(match === '' ? [] : [match]), ...common.map(({ term }) => ` ${term}`)] };
+  const values = [...(match === '' ? [] : [match]), ...common.map(({ term }) => ` ${term}`)];
+  return { from, values, id, isShort: () => match !== '' && isShortList(db, 'SELECT rowid FROM postings(?)', match) };
+}
+
+function isShortList(db: DatabaseSync, select: string, ...values: readonly string[]): boolean {
+  return db.prepare(`SELECT 1 FROM (${select}) LIMIT 1 OFFSET ${shortListLinks}`).get(...values) === undefined;
 }
 
 function hitOf(row: Record<string, SQLOutputValue>): SearchHit {

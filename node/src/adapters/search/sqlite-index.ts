@@ -177,19 +177,13 @@ export class SqliteIndex implements SearchIndex {
   }
 
   count(filter: LinkFilter, limit: number): number {
-    return countHits(this.#db, filter, limit);
+    if (!hasStoredCount(filter)) return countHits(this.#db, filter, limit);
+    return Math.min(limit, this.summarize(filter, false).links);
   }
 
   summarize(filter: LinkFilter & SummaryFilter, withClicks: boolean): LinkSummary {
-    const { creatorId, statuses, ...others } = filter;
-    if (
-      withClicks ||
-      Object.values(others)
-        .flat()
-        .some((value) => value !== undefined)
-    )
-      return summarizeHits(this.#db, filter, withClicks);
-    const { where, values } = tagCondition({ creatorId, statuses });
+    if (withClicks || !hasStoredCount(filter)) return summarizeHits(this.#db, filter, withClicks);
+    const { where, values } = tagCondition(filter);
     const row = this.#sql(`SELECT total(count) AS n, total(imported) AS imported FROM creators ${where}`).get(
       ...values,
     );
@@ -422,6 +416,12 @@ export class SqliteIndex implements SearchIndex {
     }
     return statement;
   }
+}
+
+/** The table `creators` counts the links of each creator and status. */
+function hasStoredCount(filter: LinkFilter & SummaryFilter): boolean {
+  const others = Object.values({ ...filter, creatorId: undefined, statuses: undefined });
+  return others.flat().every((value) => value === undefined);
 }
 
 function tagCondition({ creatorId, statuses }: TagFilter): { where: string; values: readonly string[] } {
