@@ -86,30 +86,43 @@ export async function purgeMatching(
   const reserveMs = remainingMs(context.clock, options) / 2;
   const codes = new Set<string>();
   const blockedCodes = new Set<string>();
+  const mustStop = (): boolean => codes.size >= limits.listMaxLinks || remainingMs(context.clock, options) < reserveMs;
+  const purge = async ({ code }: Link): Promise<void> => {
+    // The link may have changed since it was listed.
+    const onlyIf = (link: Link): boolean => matches(link) && mayPurge(link);
+    if (await purgeLink(context, code, { ...options, onlyIf })) codes.add(code);
+  };
   let cursor: string | undefined = query.cursor ?? firstCursor;
-  for (let pages = 0; cursor !== undefined && pages < pagesMax && codes.size < limits.listMaxLinks; pages++) {
-    if (pages > 0 && remainingMs(context.clock, options) < reserveMs) break;
+  for (let pages = 0; cursor !== undefined && pages < pagesMax; pages++) {
+    if (pages > 0 && mustStop()) break;
     const { links, next }: Page = await page(cursor);
     const all = links.filter(matches);
     for (const link of all) if (!mayPurge(link)) blockedCodes.add(link.code);
     const wanted = all.filter(mayPurge);
-    const some = query.dryRun === true ? wanted : wanted.slice(0, purgesMax);
-    const purge = async ({ code }: Link): Promise<void> => {
-      // The link may have changed since it was listed.
-      const onlyIf = (link: Link): boolean => matches(link) && mayPurge(link);
-      if (query.dryRun === true || (await purgeLink(context, code, { ...options, onlyIf }))) codes.add(code);
-    };
-    const results = await Promise.allSettled(some.map(purge));
-    const failures = results.filter((result) => result.status === 'rejected');
-    for (const { reason } of failures) if (!(reason instanceof UnfinishedPurge)) throw reason;
-    // The same cursor continues the unfinished purges.
-    if (failures.length > 0) break;
-    // Purged links leave the page, so reading it again yields the rest.
-    if (some.length === wanted.length) cursor = next;
+    if (query.dryRun === true) for (const { code } of wanted) codes.add(code);
+    // Purged links leave the page, so the same cursor yields the rest.
+    else if (!(await purgeInGroups(wanted, purge, mustStop))) break;
+    cursor = next;
   }
   const warnings = await aliasWarnings(context, [...codes], options);
   const lists = { codes: [...codes], blockedCodes: [...blockedCodes], warnings };
   return { ...remainingCopies(context), ...lists, nextCursor: cursor };
+}
+
+/** Returns whether all links are purged. The first group ignores `mustStop`, so that every request makes progress. */
+async function purgeInGroups(
+  links: readonly Link[],
+  purge: (link: Link) => Promise<void>,
+  mustStop: () => boolean,
+): Promise<boolean> {
+  for (let i = 0; i < links.length; i += purgesMax) {
+    if (i > 0 && mustStop()) return false;
+    const results = await Promise.allSettled(links.slice(i, i + purgesMax).map(purge));
+    const failures = results.filter((result) => result.status === 'rejected');
+    for (const { reason } of failures) if (!(reason instanceof UnfinishedPurge)) throw reason;
+    if (failures.length > 0) return false;
+  }
+  return true;
 }
 
 function isAdmin({ actor }: WriteOptions): boolean {

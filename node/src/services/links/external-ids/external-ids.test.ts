@@ -347,6 +347,26 @@ describe('a purge', () => {
     expect((await links.trash({ limit: 100 }, options)).removals).toEqual([]);
   });
 
+  test('by tag lists its links once, and a request that runs out of time returns a cursor for the rest', async () => {
+    const search = memorySearch(dependencies);
+    const searches = vi.spyOn(search, 'links');
+    let nowMs = 0;
+    dependencies = { ...dependencies, search, clock: { ...dependencies.clock, monotonicMs: () => nowMs } };
+    links = newNode();
+    const rows = Array.from({ length: 100 }, (_, i) => ({ url, code: `c${i}`, creatorId: 'app', tags: ['old'] }));
+    await links.createBatch(rows, options);
+    searches.mockImplementationOnce(async (query, call) => {
+      nowMs = 600;
+      return search.links(query, call);
+    });
+    const first = await links.purgeMatching({ tag: 'old' }, { deadlineMs: 1000, actor: app });
+    expect(first).toMatchObject({ codes: { length: 25 }, nextCursor: expect.any(String) });
+    searches.mockClear();
+    const rest = await purge({ tag: 'old', cursor: first.nextCursor });
+    expect(rest).toMatchObject({ codes: { length: 75 }, nextCursor: undefined });
+    expect(searches).toHaveBeenCalledOnce();
+  });
+
   test.each([{}, { tag: ' ' }, { externalId: '' }, { tag: 'a', externalId }, { tag: 'a', cursor: 'x' }])(
     'rejects %j',
     async (query) => {
