@@ -24,7 +24,7 @@ import type { StoredCluster, StoredShard } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 import type { StateRows } from './state-rows.ts';
-import { sourcesOf } from './stored-rows.ts';
+import { digestOf, sourcesOf } from './stored-rows.ts';
 import type { Source } from './stored-rows.ts';
 
 export interface NewerState {
@@ -199,10 +199,6 @@ function withSpares(
     chunkCopies && placeOnVolume(chunkCopies),
   ];
   return { objects, codec, spares: { places: places.filter((one) => one !== undefined), damaged: new Map() } };
-}
-
-function digestOf({ object }: Source): string {
-  return object.contentDigest;
 }
 
 /** Returns whether `map` belongs to the restored cluster, or to one that has taken its place. */

@@ -42,6 +42,10 @@ export function sourcesOf(
   ];
 }
 
+export function digestOf({ object }: Source): string {
+  return object.contentDigest;
+}
+
 /** Yields the newest row of each link or record. The order of the sources is irrelevant, because rows have revisions. */
 export function newestRows(sources: readonly Source[], range: KeyRange): SortedRows {
   const rows = sources.map((source) => rowsOf(source, range));

@@ -2,7 +2,7 @@
 // Finds what newer states have withdrawn from the links of a restored shard: blocks, passwords, used visits and purges.
 // A link that only a newer state has is restored as a deleted link, which reserves its code and lets its owner undelete it.
 import { defined } from '@shortlink/common/assert.ts';
-import { emptyBytes, equalBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { emptyBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { individualCause, withBlock } from '../../../core/links/rows/blocked-link.ts';
 import { encodeHistory, versionsOf } from '../../../core/links/rows/link-history.ts';
@@ -23,6 +23,7 @@ import { afterPurge, decodeEvent, encodeEvent } from '../../../core/statemachine
 import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind, RecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';
+import { differingRows } from './differing-rows.ts';
 import type { ChangedRow } from './hot-rows.ts';
 import { changedRecord, changedRow } from './row-changes.ts';
 import type { Change, RecordContent, RowPlace, WithdrawalKind } from './row-changes.ts';
@@ -61,13 +62,9 @@ export async function* linkChanges(comparison: LinkComparison, shard: Span): Asy
   if (comparison.newer.length === 0) return;
   const states = [comparison.restored, ...comparison.newer];
   const purged = new Set<string>();
-  for await (const rows of alignRows(states.flatMap((state) => tables.map((table) => tableRows(state, table, shard)))))
-    yield rows.filter(hasDifference).flatMap((row) => changeOf(comparison, row, purged) ?? []);
+  for await (const rows of differingRows(states, tables, shard))
+    yield rows.flatMap((row) => changeOf(comparison, row, purged) ?? []);
   if (purged.size > 0) yield* erasures(states, shard, purged);
-}
-
-function hasDifference({ values }: AlignedRow): boolean {
-  return values.some((value, i) => value !== undefined && !equalBytes(value, values[i % tables.length] ?? emptyBytes));
 }
 
 function changeOf(comparison: LinkComparison, { id, values }: AlignedRow, purged: Set<string>): Change | undefined {
