@@ -6,8 +6,9 @@ import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
 import { dateOf, storeDailySums } from '../../analytics/clicks/testing/recorded-daily-sums.ts';
 import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
 import { ClickRanking } from './click-ranking.ts';
+import type { RankingKind } from './click-ranking.ts';
 
-async function rankingOf(links: number) {
+async function rankingOf(links: number, by: RankingKind = 'clicks') {
   const shards = new FakeShards(['i']);
   const time = new ManualClock();
   const dependencies = { ...fakeDependencies(shards), clock: time, timers: time };
@@ -18,14 +19,25 @@ async function rankingOf(links: number) {
   const index = new SqliteIndex(':memory:', 'test', 10);
   onTestFinished(() => index.close());
   const onFailure = (error: unknown): never => expect.fail(String(error));
-  const ranking = new ClickRanking({ ...dependencies, index, hasSpace: () => true, onFailure });
-  return { shards, time, ranking, setClicks: vi.spyOn(index, 'setClicks') };
+  const ranking = new ClickRanking({ ...dependencies, index, by, hasSpace: () => true, onFailure });
+  return { shards, time, index, ranking, setClicks: vi.spyOn(index, 'setClicks') };
 }
 
 test('copies the click total of every link to the index, across pages and shards', async () => {
   const { ranking, setClicks } = await rankingOf(1200);
   expect(await ranking.refresh(1000)).toBe(true);
   expect(new Set(setClicks.mock.calls.flatMap(([totals]) => totals.map(({ code }) => code))).size).toBe(1200);
+});
+
+test.each([
+  ['clicks', 0],
+  ['lastClick', 0],
+  ['tagClicks', 1],
+] as const)('a scan for the ranking by %s sums the clicks of tags %i times', async (by, times) => {
+  const { index, ranking } = await rankingOf(1, by);
+  const sumTagClicks = vi.spyOn(index, 'sumTagClicks');
+  expect(await ranking.refresh(1000)).toBe(true);
+  expect(sumTagClicks).toHaveBeenCalledTimes(times);
 });
 
 test('after each scan, pauses for ten times as long as the scan took', async () => {

@@ -18,13 +18,18 @@ import { currentMap } from '../../shared/find-shard.ts';
 import type { SeriesLink } from '../../shared/link-series.ts';
 import { linkOfSeries, linkSeries } from '../../shared/link-series.ts';
 
+/**
+ * Every scan copies the totals of links. For `lastClick`, it also reads the last click of each link whose total has
+ * grown. For `tagClicks`, it also sums the totals by tag, which reads every link that has clicks.
+ */
+export type RankingKind = 'clicks' | 'lastClick' | 'tagClicks';
+
 export interface RankingDependencies {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly shards: Shards;
   readonly index: SearchIndex;
-  /** Whether a scan also reads the last click of each link whose total has grown. */
-  readonly withLastClicks?: boolean;
+  readonly by: RankingKind;
   readonly hasSpace: () => boolean;
   /** Called if an index operation fails. */
   readonly onFailure: (error: unknown) => void;
@@ -77,7 +82,7 @@ export class ClickRanking {
   }
 
   async #copyTotals(): Promise<boolean> {
-    const { index, hasSpace } = this.#dependencies;
+    const { index, by, hasSpace } = this.#dependencies;
     for await (const totals of this.#totals()) {
       if (this.#isStopped || !hasSpace()) return false;
       index.setClicks(
@@ -88,8 +93,8 @@ export class ClickRanking {
         }),
       );
     }
-    index.sumTagClicks();
-    return this.#dependencies.withLastClicks !== true || this.#copyLastClicks();
+    if (by === 'tagClicks') index.sumTagClicks();
+    return by !== 'lastClick' || this.#copyLastClicks();
   }
 
   async #copyLastClicks(): Promise<boolean> {

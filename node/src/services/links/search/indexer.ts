@@ -11,6 +11,7 @@ import type { ReadOptions } from '../../../ports/shards.ts';
 import { retryMoved } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { ClickRanking } from './click-ranking.ts';
+import type { RankingKind } from './click-ranking.ts';
 import { readEvictedLinks, truncationMs } from './evicted-links.ts';
 import type { EvictedLinks } from './evicted-links.ts';
 import { FeedRunner } from './feed-runner.ts';
@@ -43,7 +44,7 @@ const scanCommitIntervalMs = 30_000;
 export class Indexer {
   readonly #dependencies: IndexerDependencies;
   #open: OpenIndex | undefined;
-  #rankings: Partial<Record<'clicks' | 'lastClick', ClickRanking>> = {};
+  #rankings: Partial<Record<RankingKind, ClickRanking>> = {};
   #cancelCommit: CancelTimer | undefined;
   #isStopped = false;
 
@@ -89,7 +90,8 @@ export class Indexer {
       ),
     );
     // Rank after catching up, because clicks are recorded only for links that are already indexed.
-    if (request.byClicks === true && this.#open === open) caughtUp.push(await this.#rank(index, 'clicks', waitMs / 2));
+    if (request.byClicks === true && this.#open === open)
+      caughtUp.push(await this.#rank(index, request.type === 'tags' ? 'tagClicks' : 'clicks', waitMs / 2));
     if (request.byLastClick === true && this.#open === open)
       caughtUp.push(await this.#rank(index, 'lastClick', waitMs / 2));
     // Missing clicks only add candidates to this filter, and the caller checks each of them.
@@ -114,12 +116,12 @@ export class Indexer {
     }
   }
 
-  async #rank(index: SearchIndex, by: 'clicks' | 'lastClick', waitMs: number): Promise<boolean> {
+  async #rank(index: SearchIndex, by: RankingKind, waitMs: number): Promise<boolean> {
     const { storage, ...dependencies } = this.#dependencies;
     this.#rankings[by] ??= new ClickRanking({
       ...dependencies,
       index,
-      withLastClicks: by === 'lastClick',
+      by,
       hasSpace: () => storage.hasSpace(),
       onFailure: (error) => this.#fail(error),
     });
