@@ -56,6 +56,18 @@ test('reports each dead destination as JSON, and exits with 1', async () => {
   expect(ofAnn).toMatchObject({ exitCode: 0, out: expect.stringMatching(/shut +unknown +url/) });
 });
 
+test('--creator-id reads only the links of that creator, including an expired one with a fallback URL', async () => {
+  const { origin, requests } = await startLoopback();
+  await api.links.create({ code: 'other', url: `${origin}/other`, creatorId: 'bob' }, options);
+  const expiring = { expiresAtMs: api.shards.nowMs + 1, expiredUrl: `${origin}/fallback` };
+  await api.links.create({ code: 'over', url: `${origin}/over`, creatorId: 'ann', ...expiring }, options);
+  api.shards.nowMs += 2;
+  const read = vi.spyOn(api.shards, 'read');
+  expect(await check(`${local} --creator-id ann`)).toMatchObject({ exitCode: 0 });
+  expect(requests.map(({ path }) => path)).toEqual(['/fallback']);
+  expect(read.mock.calls.flatMap(([, reads]) => reads.map(({ type }) => type))).not.toContain('linkRange');
+});
+
 test('contacts no private address without --allow-network, and fails if that leaves nothing to judge', async () => {
   const server = await startLoopback();
   await api.links.create({ url: server.origin }, options);

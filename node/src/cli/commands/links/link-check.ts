@@ -171,11 +171,11 @@ async function readCandidates(
   const candidates: Candidate[] = [];
   let cursor: string | undefined;
   do {
-    const page = await client.exportLinks({ cursor });
+    const page = await client.exportLinks({ creatorId, cursor });
     for (const link of page.links) {
       const destinations = destinationsOf(link);
       const redirects = link.disabled !== true && link.blocked !== true && destinations.length > 0;
-      if (!redirects || (creatorId !== undefined && creatorId !== link.creatorId)) continue;
+      if (!redirects) continue;
       const state = link.url === undefined ? link.history?.[0] : link;
       const tags = state && (state.tags ?? []);
       const isExempt = !hasStarted(link) || tags?.includes(exemptTag) === true;
