@@ -5,9 +5,12 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
 import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
+import { unusedLinks } from '../../../services/analytics/attention/unused-links.ts';
 import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
+import { StoredClicks } from '../../../services/analytics/click-storage/stored-clicks.ts';
 import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
 import { sweepOldClicks } from '../../../services/analytics/clicks/fold/sweep-old-clicks.ts';
+import { newClickReader } from '../../../services/analytics/clicks/query/click-reader.ts';
 import { storeDailySums } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
 import { startAttention } from '../../testing/attention-fixture.ts';
 
@@ -46,6 +49,22 @@ test('search pages through links by their last click', async () => {
   expect(found).toEqual([...Object.entries(lastClicks), ['d', undefined]]);
   const { nextCursor } = await api.searchLinks({ limit: 1 });
   await expect(api.searchLinks({ sort: 'lastClick', cursor: nextCursor })).rejects.toThrow('same sort order');
+});
+
+test('a page with totals and last clicks reads the click records once', async () => {
+  const { api } = await withClicks();
+  await api.importLinks({ body: { links: [{ code: 'imported', url, clicks: 7 }] } });
+  const totalsOf = async (includeLastClick: boolean) => {
+    const { links } = await api.searchLinks({ includeClicks: true, includeLastClick });
+    return Object.fromEntries(links.map(({ code, clicks }) => [code, clicks]));
+  };
+  const expected = { a: 2, b: 1, c: 1, d: 0, imported: 7 };
+  using scans = vi.spyOn(StoredClicks.prototype, 'scanSegments');
+  expect(await totalsOf(false)).toEqual(expected);
+  const scansForTotals = scans.mock.calls.length;
+  scans.mockClear();
+  expect(await totalsOf(true)).toEqual(expected);
+  expect(scans).toHaveBeenCalledTimes(scansForTotals);
 });
 
 test('a visited link or an alias is never unused, even if the index does not know its visit', async () => {
@@ -254,4 +273,33 @@ test('omitted links leave no page empty, and every page has the total', async ()
   expect(pages.map((page) => `${page.links.length} of ${page.total}`)).toEqual(['2 of 5', '2 of 5', '1 of 5']);
   expect(pages.flatMap((page) => page.links.map(({ code }) => code)).toSorted()).toEqual(codes);
   expect(pages[0]?.unusedCaveat).toContain('has no date');
+});
+
+/** Imports more links than two rounds of candidates. They are newer than the one link that is unused. */
+async function withManyImported() {
+  const fixture = await withOldLinks({ old: {} });
+  const links = Array.from({ length: 600 }, (_, i) => ({ code: `i${i}`, url, createdAt: '2030-04-01T00:00:00Z' }));
+  await fixture.api.importLinks({ body: { links } });
+  return fixture;
+}
+
+test('the clicks of imported links are no longer read once the page has its caveat', async () => {
+  const { api } = await withManyImported();
+  using heads = vi.spyOn(StoredClicks.prototype, 'heads');
+  const page = await api.searchLinks({ unusedSince });
+  expect(page).toMatchObject({ links: [{ code: 'old' }], unusedCaveat: expect.stringContaining('has no date') });
+  expect(new Set(heads.mock.calls.flat(2)).size).toBeLessThan(300);
+});
+
+test('a search for unused links that runs out of time returns a cursor', async () => {
+  const { node, tools } = await withManyImported();
+  const clock = { ...tools.clock, monotonicMs: vi.fn<() => number>().mockReturnValueOnce(0).mockReturnValue(800) };
+  const settings = { enabled: 'true', keepDays: 0, unknownCodes: true } as const;
+  const context = { ...tools, clock, settings, search: node.search, reader: newClickReader(tools) };
+  const options = { deadlineMs: 1000 };
+  const sinceMs = Date.parse(unusedSince);
+  const first = await unusedLinks(context, { limit: 10 }, sinceMs, options);
+  expect(first).toMatchObject({ links: [], nextCursor: expect.any(String) });
+  const rest = await unusedLinks(context, { limit: 10, cursor: first.nextCursor }, sinceMs, options);
+  expect(rest).toMatchObject({ links: [{ code: 'old' }], nextCursor: undefined });
 });

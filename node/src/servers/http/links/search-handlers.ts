@@ -44,9 +44,10 @@ export function searchHandlers(
         ? search.links(query, options)
         : attention.unusedLinks({ ...query, omitNew }, unusedSince.ms, options));
       const needsLastClicks = includeLastClick === true || order.byLastClick || unusedSince !== undefined;
-      const [totals, lastClicks, targets] = await Promise.all([
-        includeClicks && !order.byClicks ? clicks.totals(page.links, options) : [],
-        needsLastClicks ? attention.lastClicks(page.links, options) : [],
+      const needsTotals = includeClicks === true && !order.byClicks;
+      const [totals, summaries, targets] = await Promise.all([
+        needsTotals && !needsLastClicks ? clicks.totals(page.links, options) : [],
+        needsLastClicks ? attention.clickSummaries(page.links, options) : [],
         links.targetStatuses(page.links, options),
       ]);
       return {
@@ -56,10 +57,10 @@ export function searchHandlers(
         truncatedAt: optionalTimestamp(truncatedAtMs),
         links: page.links.map((link, i) => ({
           ...foundJson(link, shortUrls),
-          clicks: link.clicks ?? totals[i],
+          clicks: needsTotals ? (totals[i] ?? summaries[i]?.clicks) : link.clicks,
           unusedWarning: link.unusedWarning,
           targetStatus: targets.get(link.code),
-          lastClickAt: optionalTimestamp(lastClicks[i]),
+          lastClickAt: optionalTimestamp(summaries[i]?.lastClickMs),
         })),
       };
     },

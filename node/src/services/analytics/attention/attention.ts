@@ -6,6 +6,7 @@ import type { AttentionKind } from '@shortlink/common/analytics/attention.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { defaultDomain } from '@shortlink/common/links/domains.ts';
+import { importedClicks } from '@shortlink/common/links/link-origin.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { knownCode } from '../../links/fields/link-codes.ts';
@@ -64,8 +65,14 @@ interface LinkCheck {
   readonly deadUrls: readonly string[];
 }
 
-interface Activity {
+interface ClickSummary {
+  /** All-time clicks, including imported ones. */
+  readonly clicks: number;
+  /** Undefined if the link has no click that is kept. */
   readonly lastClickMs: number | undefined;
+}
+
+interface Activity extends Pick<ClickSummary, 'lastClickMs'> {
   readonly turnedAway: readonly TurnedAway[];
 }
 
@@ -164,21 +171,23 @@ export class AttentionService {
     const { clock, shards } = this.#context;
     const days = daysOf(periodOf({ ...period, interval: 'day' }, clock.nowMs()), this.#firstKeptDay());
     const link = await this.#link(code, options);
-    const [[lastClickMs], counts] = await Promise.all([
-      this.lastClicks([link], options),
+    const [[summary], counts] = await Promise.all([
+      this.clickSummaries([link], options),
       readMisses(shards, [link], days, options),
     ]);
-    return { lastClickMs, turnedAway: counts.get(link.code)?.filter(isTurnedAway) ?? [] };
+    return { lastClickMs: summary?.lastClickMs, turnedAway: counts.get(link.code)?.filter(isTurnedAway) ?? [] };
   }
 
-  /** Returns the time of each link's last click, if it is kept. The caller must be allowed to see these links. */
-  async lastClicks(links: readonly Link[], { deadlineMs }: CallOptions): Promise<readonly (number | undefined)[]> {
+  /** Returns each link's total and last click from one read. The caller must be allowed to see these links. */
+  async clickSummaries(links: readonly Link[], { deadlineMs }: CallOptions): Promise<readonly ClickSummary[]> {
     const series = links.map(linkSeries);
     const visits = await this.#context.reader.lastVisits({ series, kinds: ['person'] }, { deadlineMs });
     const keptFromMs = this.#firstKeptDay() * dayMs;
-    return series
-      .map((one) => visits.get(one)?.lastMs)
-      .map((ms) => (ms !== undefined && ms >= keptFromMs ? ms : undefined));
+    return links.map((link) => {
+      const { total = 0, lastMs } = visits.get(linkSeries(link)) ?? {};
+      const isKept = lastMs !== undefined && lastMs >= keptFromMs;
+      return { clicks: total + importedClicks(link), lastClickMs: isKept ? lastMs : undefined };
+    });
   }
 
   async unusedLinks(query: UnusedQuery, sinceMs: number, options: SearchOptions): Promise<UnusedPage> {

@@ -8,7 +8,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import { originalCreationMs } from '@shortlink/common/links/link-origin.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
-import { shortened } from '../../../ports/deadline.ts';
+import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import { whyClicksAreHeld } from '../../admin/cluster/cluster-health.ts';
 import { NodeReachability } from '../../data/series/node-reachability.ts';
 import { pageMaxBytes, responseBytes } from '../../links/response-size.ts';
@@ -88,13 +88,17 @@ export async function unusedLinks(
   return { ...page, total: isCounted ? all.links.length : undefined };
 }
 
-/** Judges candidates until the page is full, so that those which are in use do not leave it empty. */
+/**
+ * Judges candidates until the page is full, so that those which are in use do not leave it empty. The page ends earlier
+ * if too many candidates are in use, or if three quarters of the time have passed.
+ */
 async function scan(
   context: AttentionContext,
   { omitNew = true, limit, maxBytes = pageMaxBytes, ...query }: UnusedQuery & { readonly maxBytes?: number },
   sinceMs: number,
   options: SearchOptions,
 ): Promise<UnusedPage> {
+  const reserveMs = remainingMs(context.clock, options) / 4;
   const createdBeforeMs = omitNew ? Math.max(0, sinceMs) : undefined;
   const search = { ...query, unusedSinceMs: startOfQuarter(sinceMs), createdBeforeMs, withCursors: true };
   const first = await context.search.links({ ...search, limit: candidatesPerRound }, options);
@@ -106,8 +110,10 @@ async function scan(
     return { ...first, links, nextCursor, complete: complete && unusedCaveat === undefined, unusedCaveat };
   };
   for (let round = first, examined = candidatesPerRound; ; examined += candidatesPerRound) {
-    const useOf = await judge(context, round.links, sinceMs, options);
-    for (const link of round.links) {
+    // After an import, most candidates are undated. Judging them only decides whether the page has a caveat.
+    const candidates = round.links.filter((link) => unusedCaveat === undefined || !hasUndatedClicks(link, sinceMs));
+    const useOf = await judge(context, candidates, sinceMs, options);
+    for (const link of candidates) {
       const use = useOf(link, omitNew);
       if (use !== undefined && (omitNew || !isWarning(use))) {
         unusedCaveat ??= caveats[use];
@@ -118,7 +124,8 @@ async function scan(
       bytes += responseBytes(link);
     }
     const cursor = round.nextCursor;
-    if (cursor === undefined || examined >= unusedCandidatesMax) return pageUntil(cursor);
+    const isOutOfTime = remainingMs(context.clock, options) < reserveMs;
+    if (cursor === undefined || examined >= unusedCandidatesMax || isOutOfTime) return pageUntil(cursor);
     round = await context.search.links({ ...search, includeTotal: false, limit: candidatesPerRound, cursor }, options);
     complete &&= round.complete;
   }
@@ -218,7 +225,7 @@ async function readUse(
   const isVisited = (link: AttributedLink): boolean =>
     misses.get(link.code)?.some(isTurnedAway) === true || (visits.get(linkSeries(link))?.lastMs ?? -1) >= sinceMs;
   const isUndated = (link: AttributedLink): boolean => {
-    if (mayLackEarlierClicks(link) && link.updatedAtMs >= sinceMs) return true;
+    if (hasUndatedClicks(link, sinceMs)) return true;
     const visit = visits.get(linkSeries(link));
     return !isCovered && (visit === undefined ? !hasAlwaysCounted : visit.lastMs === undefined);
   };
@@ -231,9 +238,10 @@ async function readUse(
   };
 }
 
-/** Whether the link was imported, reset or an alias. The missing clicks are only known to precede its last change. */
-function mayLackEarlierClicks({ origin, resetRevision, formerUrls = [] }: AttributedLink): boolean {
-  return origin !== undefined || resetRevision !== undefined || formerUrls.some(isAliasUrl);
+/** A link that was imported, reset or an alias may lack clicks, which are only known to precede its last change. */
+function hasUndatedClicks(link: AttributedLink, sinceMs: number): boolean {
+  const { origin, resetRevision, formerUrls = [], updatedAtMs } = link;
+  return updatedAtMs >= sinceMs && (origin !== undefined || resetRevision !== undefined || formerUrls.some(isAliasUrl));
 }
 
 /**
