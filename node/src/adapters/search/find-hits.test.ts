@@ -54,6 +54,8 @@ test.each([
   [{}, linkCount],
   [{ creatorId: 'shop' }, linkCount - teamLinks],
   [{ statuses: ['deleted'] }, 0],
+  [{ text: 'exam', creatorId: 'team:small' }, teamLinks],
+  [{ domain: 'default', statuses: ['disabled', 'expired'] }, 0],
 ] as const)('counting the links of %j examines none', (filter, result) => {
   expect(measured(() => index.count(filter, 1e6))).toEqual({ result, examinedLinks: 0 });
   expect(index.count(filter, 5)).toBe(Math.min(5, result));

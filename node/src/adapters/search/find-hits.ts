@@ -2,9 +2,10 @@
 // Plans and runs a query against the search index.
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite';
 import { compareBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { linkStatuses, liveStatuses } from '@shortlink/common/links/link-status.ts';
 import type { LinkFilter, LinkSummary, SearchHit, SummaryFilter } from '../../ports/search-index.ts';
 import { hasStatus, sampleStride, sequenceBits } from './schema.ts';
-import { codesOfQuery, excludingTerms, queryTerms, tagTerm } from './terms.ts';
+import { codesOfQuery, excludingTerms, queryTerms, statusTerm, tagTerm } from './terms.ts';
 import type { QueryTerm } from './terms.ts';
 
 /**
@@ -12,6 +13,8 @@ import type { QueryTerm } from './terms.ts';
  * returns the first match. For a common prefix, it is therefore faster to test rows one by one until the page is full.
  */
 const commonPrefixLinks = 30_000;
+/** A count needs far more matches than a page, so it tests rows only if a prefix has this many times as many. */
+const commonPrefixCounts = 3;
 /**
  * If an index narrows a query to at most this many links, the query examines all of them. Otherwise, it follows the
  * requested order until the page is full, which takes longer the fewer links match.
@@ -101,8 +104,22 @@ export function toCount(sum: number): number {
 export function countHits(db: DatabaseSync, filter: LinkFilter, limit: number): number {
   const query = queryOf(filter);
   if (query === undefined) return 0;
-  const { from, values } = plan(db, query);
+  const { from, values } = withoutRows(db, query, filter, limit) ?? plan(db, query);
   return Number(db.prepare(`SELECT count(*) AS n FROM (SELECT 1 ${from} LIMIT ?)`).get(...values, limit)?.['n']);
+}
+
+/** Returns the clauses that count matches in the postings alone, if that is possible and faster than reading rows. */
+function withoutRows(
+  db: DatabaseSync,
+  { terms, condition }: Query,
+  { statuses = liveStatuses }: LinkFilter,
+  limit: number,
+): Pick<Plan, 'from' | 'values'> | undefined {
+  if (terms.length === 0 || condition !== hasStatus(statuses)) return undefined;
+  if (commonPrefixes(db, terms, commonPrefixCounts * limit).length > 0) return undefined;
+  const excluded = linkStatuses.filter((status) => !statuses.includes(status));
+  const match = [`(${matchOf(terms)})`, ...excluded.map((status) => `"${statusTerm(status)}"`)].join(' NOT ');
+  return { from: 'FROM postings(?)', values: [match] };
 }
 
 /** Returns the matching links whose code is the text, in any domain, followed by the other matches, newest first. */
@@ -213,16 +230,21 @@ function plan(db: DatabaseSync, query: Query): Plan {
     const { from, values } = withoutPostings(query);
     return { from: `${from} AND id IN (${changing})`, values, id: 'id', isShort: () => true };
   }
-  const common = terms.filter(({ term, isPrefix }) => isPrefix && estimateLinks(db, term) > commonPrefixLinks);
-  const match = terms
-    .filter((term) => !common.includes(term))
-    .map(({ term, isPrefix }) => `"${term}"${isPrefix ? '*' : ''}`)
-    .join(' ');
+  const common = commonPrefixes(db, terms, commonPrefixLinks);
+  const match = matchOf(terms.filter((term) => !common.includes(term)));
   const [source, id] =
     match === '' ? ['links', 'id'] : ['postings(?) CROSS JOIN links ON id = postings.rowid', 'postings.rowid'];
   const from = `FROM ${source} WHERE ${condition} ${' AND instr(links.terms, ?)'.repeat(common.length)}`;
   const values = [...(match === '' ? [] : [match]), ...common.map(({ term }) => ` ${term}`)];
   return { from, values, id, isShort: () => match !== '' && isShortList(db, 'SELECT rowid FROM postings(?)', match) };
+}
+
+function commonPrefixes(db: DatabaseSync, terms: readonly QueryTerm[], minLinks: number): readonly QueryTerm[] {
+  return terms.filter(({ term, isPrefix }) => isPrefix && estimateLinks(db, term) > minLinks);
+}
+
+function matchOf(terms: readonly QueryTerm[]): string {
+  return terms.map(({ term, isPrefix }) => `"${term}"${isPrefix ? '*' : ''}`).join(' ');
 }
 
 function isShortList(db: DatabaseSync, select: string, ...values: readonly string[]): boolean {

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { freshLink } from '../../core/links/rows/link.ts';
@@ -107,6 +108,22 @@ test("filters match exactly, and a link's text cannot imitate a filter token", (
   expect(codes(index, { url: 'HTTPS://Example.org' })).toEqual(['c1']);
   expect(codes(index, { disabled: true })).toEqual(['c2']);
   expect(codes(index, { disabled: false, text: 'org' })).toEqual(['c3', 'c1']);
+});
+
+test('a count agrees with a search for every choice of statuses', () => {
+  const index = indexOf(linkStatuses.map((status, n) => link(n + 1, { status, tags: ['a'] })));
+  const filters: LinkFilter[] = [
+    {},
+    { creatorId: 'ann' },
+    { tags: ['a'], text: 'exam' },
+    { createdBeforeMs: startMs + 3 },
+  ];
+  const choices = fc.option(fc.subarray([...linkStatuses]), { nil: undefined });
+  fc.assert(
+    fc.property(fc.constantFrom(...filters), choices, (filter, statuses) => {
+      expect(index.count({ ...filter, statuses }, 100)).toBe(codes(index, { ...filter, statuses }).length);
+    }),
+  );
 });
 
 test('for a frequent prefix, row-by-row matching returns the same results as an index lookup', () => {

@@ -6,6 +6,7 @@ import { domainToUnicode } from 'node:url';
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import { publicAttributeNames } from '@shortlink/common/links/link-attributes.ts';
 import { clickedUrlsOf, destinationsOf } from '@shortlink/common/links/link-destinations.ts';
+import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import type { IndexedLink, LinkFilter, SummaryFilter } from '../../ports/search-index.ts';
 import { utmFields, utmOf, utmPhrases } from '../../ports/utm-values.ts';
 import type { UtmField, UtmValues } from '../../ports/utm-values.ts';
@@ -119,6 +120,10 @@ export function tagTerm(tag: string): string {
   return `_t${hexOf(tag)}`;
 }
 
+export function statusTerm(status: LinkStatus): string {
+  return `_s${status.toLowerCase()}`;
+}
+
 /** Returns the codes that a query may be, as users type them: with a leading slash, percent-encoded or capitalized. */
 export function codesOfQuery(text = ''): string[] {
   const code = decodeUrlText(text.trim()).replace(/^\//, '').normalize('NFC');
@@ -179,7 +184,7 @@ function fieldTerms({ tags = [], creatorId, url, utm = [], disabled, domain, sta
   if (disabled !== undefined) terms.push(disabled ? '_d' : '_e');
   if (domain !== undefined) terms.push(`_h${hexOf(domain)}`);
   // Terms can only be intersected, so a choice of several statuses is tested against rows.
-  if (statuses?.length === 1) terms.push(`_s${statuses.join().toLowerCase()}`);
+  if (statuses?.length === 1) terms.push(...statuses.map(statusTerm));
   return terms;
 }
 
