@@ -121,12 +121,15 @@ test('--tag-broken tags an expired link by its fallback URL, and does not revive
   expect(await run()).toMatchObject({ action: 'expired', link: { tags: ['docs'] } });
 });
 
-test.each(['--tag-broken a,b', '--allow-network intranet', '--host-delay 2', '--scheduled --no-report'])(
-  'rejects %s',
-  async (flags) => {
-    expect((await check(flags)).exitCode).toBe(2);
-  },
-);
+test.each([
+  '--tag-broken a,b',
+  '--allow-network intranet',
+  '--host-delay 2',
+  '--scheduled --no-report',
+  '--creator-id ',
+])('rejects %s', async (flags) => {
+  expect((await check(flags)).exitCode).toBe(2);
+});
 
 test('Needs attention lists a destination from when it is found dead until it works, and a failed report only warns', async () => {
   let status = 404;

@@ -106,6 +106,8 @@ export const linkCheck = command({
   run: async ({ flags, io }) => {
     if (flags.scheduled && flags['no-report'])
       throw new CliError('usage', '--scheduled cannot be combined with --no-report');
+    // An export would ignore the filter, and every destination would be requested.
+    if (flags['creator-id'] === '') throw new CliError('usage', '--creator-id must not be empty');
     const tag = tagOf(flags['tag-broken']);
     const client = clientOf(apiOf(flags));
     const progress = longProgress(io);
