@@ -293,21 +293,27 @@ export class SqliteIndex implements SearchIndex {
   /** Inserts rows in ID order, like `update` deletes them. */
   #insert(entries: readonly Entry[]): void {
     let lastId = -1n;
-    for (const entry of entries.toSorted((a, b) => a.createdAtMs - b.createdAtMs))
-      lastId = this.#insertAfter(lastId, entry);
+    const rows = entries
+      .toSorted((a, b) => a.createdAtMs - b.createdAtMs)
+      .map((entry) => {
+        lastId = this.#insertAfter(lastId, entry);
+        return { id: lastId, terms: entry.terms };
+      });
+    // A separate pass keeps the hash table of FTS5 in the processor's caches, from which the pages of rows evict it.
+    const insertTerms = this.#sql('INSERT INTO postings (rowid, terms) VALUES (?, ?)');
+    for (const { id, terms } of rows) insertTerms.run(id, terms);
     addCounts(entries, (text) => this.#sql(text));
   }
 
   /** Returns the ID of the new row. */
   #insertAfter(lastId: bigint, entry: Entry): bigint {
-    const { link, terms, imported } = entry;
+    const { link, imported } = entry;
     const { code, createRevision, status } = link;
     const timeMs = Math.min(entry.createdAtMs, latestCreationMs);
     const first = BigInt(timeMs) << BigInt(sequenceBits);
     // The first candidate is usually free, so trying it is cheaper than looking for a free ID.
     let id = first > lastId ? first : lastId + 1n;
     while (!this.#tryInsertRow(id, entry)) id = this.#nextId(timeMs);
-    this.#sql('INSERT INTO postings (rowid, terms) VALUES (?, ?)').run(id, terms);
     if (imported > 0) this.#sql(setImportedClicks).run({ code, createRevision, imported });
     if (isLive(status)) this.linkCount++;
     else this.#removedCount++;
