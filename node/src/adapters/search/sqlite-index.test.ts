@@ -221,3 +221,12 @@ test('links and indexing progress are committed atomically', () => {
   writeFileSync(file, 'x'.repeat(5000));
   expect(() => new SqliteIndex(file, 'test', 1)).toThrow('not a database');
 });
+
+test('links of one millisecond are all found and counted, although they arrive in several updates', () => {
+  const links = [1, 2, 3, 4, 5].map((n) => link(n, { createdAtMs: startMs, tags: ['print'] }));
+  const index = indexOf(links.slice(0, 2));
+  put(index, links.slice(1), 2);
+  expect(codes(index, { tags: ['print'] })).toEqual(['c5', 'c4', 'c3', 'c2', 'c1']);
+  expect(index.countTags({}, 10)).toEqual([{ tag: 'print', count: 5 }]);
+  expect(index.countCreators({}, 10)).toEqual([{ creatorId: 'ann', count: 5 }]);
+});
