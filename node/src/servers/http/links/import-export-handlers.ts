@@ -46,9 +46,9 @@ export function importExportHandlers(
         importExport.usedVisits(links, options),
       ]);
       const withHashes = principal?.scope === 'admin';
-      let position = 0;
-      const nextCounts = (): Counts => ({ clicks: totals[position], usedVisits: used[position++] || undefined });
-      const linksJson = entries.map((entry) => entryJson(entry, entry.link && nextCounts(), withHashes));
+      const counts = links.map((_, i): Counts => ({ clicks: totals[i], usedVisits: used[i] || undefined })).values();
+      // The entries that have a link are in the order of `links`.
+      const linksJson = entries.map((entry) => entryJson(entry, entry.link && counts.next().value, withHashes));
       return listResponse('links', linksJson, {
         shortUrlBase: shortUrls.base.startsWith('http') ? shortUrls.base : undefined,
         primaryHosts: shortUrls.primaryHosts.size === 0 ? undefined : Object.fromEntries(shortUrls.primaryHosts),
