@@ -121,6 +121,19 @@ export const leaseMutants: readonly Mutant[] = [
       }),
     },
   },
+  {
+    name: 'a redirect thread never reads the shard state again',
+    knownFrom: 'invariant L-I14: a new generation may hold a newer destination',
+    breaks: 'linearizability',
+    source: [
+      {
+        file: 'engine/links/cache/local-link-reader.ts',
+        from: 'pulse === this.#fetchedAt.get(scope.shard)',
+        to: 'this.#fetchedAt.has(scope.shard)',
+      },
+    ],
+    mutation: { profile: quietChunks({ popularity: { links: 4, editEveryUs: 700_000, visitEveryUs: 50_000 } }) },
+  },
   broken({
     name: 'a leader extends its lease without a quorum',
     knownFrom: 'invariant L-I8: a lease expires 2 s after the newest round that a quorum has confirmed',
