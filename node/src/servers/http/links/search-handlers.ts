@@ -44,7 +44,7 @@ export function searchHandlers(
         ? search.links(query, options)
         : attention.unusedLinks({ ...query, omitNew }, unusedSince.ms, options));
       const needsLastClicks = includeLastClick === true || order.byLastClick || unusedSince !== undefined;
-      const needsTotals = includeClicks === true && !order.byClicks;
+      const needsTotals = includeClicks && !order.byClicks;
       const [totals, summaries, targets] = await Promise.all([
         needsTotals && !needsLastClicks ? clicks.totals(page.links, options) : [],
         needsLastClicks ? attention.clickSummaries(page.links, options) : [],
