@@ -6,7 +6,7 @@ import { expect, it, vi } from 'vitest';
 import { changedEngine } from '../../../sim/mutants/changed-engine.ts';
 import { zlibChunkCodec as codec } from '../../adapters/system/zlib-chunk-codec.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
-import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
+import { shardPrefixRanges, shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { dedup } from '../../core/statemachine/testing/commands.ts';
 import { newRedirectService } from '../../services/links/visit/redirect.ts';
 import type { Resolution } from '../../services/links/visit/redirect.ts';
@@ -85,7 +85,7 @@ function redirectThread(chunks: ChunkCluster, { engine, files, cold }: ChunkNode
       await chunks.cluster.run(1);
     }
   };
-  return { follow, resolve, warm, disk, barrier, cache };
+  return { follow, resolve, warm, disk, barrier, cache, known };
 }
 
 /** Starts three nodes whose link `c0` has its previous destination in one chunk, and `next` in a newer one. */
@@ -216,6 +216,29 @@ it('reads the shard state again only if entries were applied before or during a 
     return read(...call);
   });
   expect(await readsState()).toBe(true);
+});
+
+it('caches no previous destination if the replica is removed during a lookup (L-I14)', async () => {
+  const { lifecycle, chunks, holder } = await updatedInChunks();
+  const { warm, cache, known } = redirectThread(chunks, holder, 100_000);
+  await warm('c0');
+  await write(chunks.cluster, lifecycle.leader.engine, update('c0', 'https://example.com/newest'));
+  await chunks.cluster.run(2);
+  // This lookup reads the shard state, so that the next one skips it.
+  known.find(1, 'unknown');
+  const { kv } = holder.engine.deps;
+  const replica = defined(holder.engine.replicas.byShard.get(1), 'a replica');
+  const { slot } = replica.machine;
+  const read = kv.getMany.bind(kv);
+  vi.spyOn(kv, 'getMany').mockImplementationOnce((...call) => {
+    replica.close('this replica was removed from the shard');
+    for (const range of shardPrefixRanges(1, slot)) kv.deleteRange('state', range);
+    return read(...call);
+  });
+  expect(known.find(1, 'c0')).toBeUndefined();
+  expect(replica.isClosed).toBe(true);
+  // A read that was confirmed just before the removal still looks for entries of that slot.
+  expect(cache.findLink('c0', { slot, timeMs: 0 })).toBeUndefined();
 });
 
 it("does not serve a link from its previous shard's chunks after a split", async () => {

@@ -65,13 +65,15 @@ export class LeasedResolver {
    * yet (L-I6).
    */
   #read(shard: ShardId, code: string, slot: number): LinkResolution | undefined {
-    const { versions, cache } = this.#options;
+    const { leases, versions, cache } = this.#options;
     if (slot >= firstGatewaySlot) return undefined;
     // A code that is known not to exist needs a confirmed read anyway.
     if (cache.has(code, { slot })) return undefined;
     const stamp = cache.stamp(shard, code);
     const resolution = this.#rows.find({ shard, slot }, code);
     if (resolution === undefined || versions.isChanging(stamp.bucket)) return undefined;
+    // L-I14: If the slot was deleted meanwhile, the lookup may have missed a hot row and found an older one in a chunk.
+    if (leases.read(shard)?.slot !== slot) return undefined;
     cache.missed();
     cache.offer(code, stamp, { slot, resolution });
     return resolution;

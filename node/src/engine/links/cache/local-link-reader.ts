@@ -14,7 +14,7 @@ import { ShardStates } from './shard-states.ts';
  * Reads a link synchronously on a serving thread. One RocksDB call looks up the link in the shard's last known
  * generations. It then fetches the shard state row, which confirms that those generations are still current, and names
  * the chunk set that holds all older rows. That row is skipped if the replica has applied nothing since it was last
- * fetched (L-I14).
+ * fetched. The caller must therefore check afterwards that the slot is still in use (L-I14).
  */
 export class LocalLinkReader {
   readonly #reader: KvReader;
