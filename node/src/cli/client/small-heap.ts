@@ -6,13 +6,12 @@ import { setFlagsFromString } from 'node:v8';
  * grow the old generation to four times the size of its live objects. The launcher limits the young generation.
  */
 export function keepHeapSmall(): void {
-  // A changed flag invalidates the cached code of Node.js's own modules, so load the largest one, that of `fetch`, first.
-  void Response;
   setFlagsFromString('--heap-growing-percent=60');
   // Rows live for two requests. V8 would conclude that they are long-lived, and allocate them in the old generation.
   setFlagsFromString('--no-allocation-site-pretenuring');
   // Optimizing the HTTP parser of `fetch`, which is WebAssembly, would take 30 MB, and more time than it saves.
-  setFlagsFromString('--wasm-tiering-budget=2000000000');
+  setFlagsFromString('--no-wasm-dynamic-tiering');
+  setFlagsFromString('--no-wasm-tier-up');
   // The young generation is so small that waking helper threads costs more than the work that they take over.
   setFlagsFromString('--no-parallel-scavenge');
 }
