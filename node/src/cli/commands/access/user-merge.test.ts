@@ -77,6 +77,18 @@ test('user merge takes the address of another user for that user', async () => {
   expect((await admin.listUsers({})).users).toMatchObject([{ id: userId }]);
 });
 
+test.each([0, 101])('an export of the %i links of a literal address warns of it', async (length) => {
+  const { api, run, admin, invite } = await start();
+  await invite();
+  for (let i = 0; i < length; i++) await api.links.create({ url, creatorId: email }, { deadlineMs: Infinity });
+  expect(await admin.exportLinks({ creatorId: email })).toMatchObject({
+    links: { length },
+    warnings: [expect.stringContaining('separate creator ID')],
+  });
+  for (const command of ['export', 'export --format csv'])
+    expect((await run(`${command} --creator-id ${email}`)).err.match(/separate creator ID/g)).toHaveLength(1);
+});
+
 test('a literal address warns once, and person: names its holder, not someone with that display name', async () => {
   const { run, admin, invite, singleSignOn } = await start();
   const { userId } = await invite();

@@ -67,7 +67,7 @@ export const exportCommand = command({
     if (format === 'site' && out === '-') throw new CliError('usage', '--format site requires --out DIRECTORY');
     if (flags.status === 'deleted' && format.endsWith('csv'))
       throw new CliError('usage', 'a CSV file cannot hold deleted links; export them as ndjson');
-    await checkOwners(apiOf(flags), io, [flags['creator-id']]);
+    await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
     if (format === 'site' || format === 'nginx') {
       const source = await StaticExport.open(api, filter, io);
       if (format === 'nginx') await write(io, out, source.nginxTexts());

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the import and export of links.
-import type { InputOf, Json, OutputOf } from '@shortlink/api/operation.ts';
+import type { InputOf, Json } from '@shortlink/api/operation.ts';
 import { importedLink, importExportOperations } from '@shortlink/api/resources/import-export.ts';
 import type { exportedLink, importedVersion } from '@shortlink/api/resources/import-export.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
@@ -17,7 +17,6 @@ import type { ImportExportService } from '../../../services/links/import-export/
 import type { ImportedLink, ImportedVersion } from '../../../services/links/import-export/imported-link.ts';
 import type { SearchService } from '../../../services/links/search/search.ts';
 import type { Handlers } from '../request/handler.ts';
-import { listResponse } from '../request/list-response.ts';
 import { optionsJson } from './options-json.ts';
 import { filterOf } from './search-handlers.ts';
 
@@ -47,13 +46,13 @@ export function importExportHandlers(
       ]);
       const withHashes = principal?.scope === 'admin';
       const counts = links.map((_, i): Counts => ({ clicks: totals[i], usedVisits: used[i] || undefined })).values();
-      // The entries that have a link are in the order of `links`.
-      const linksJson = entries.map((entry) => entryJson(entry, entry.link && counts.next().value, withHashes));
-      return listResponse('links', linksJson, {
+      return {
+        // The entries that have a link are in the order of `counts`.
+        links: entries.map((entry) => entryJson(entry, entry.link && counts.next().value, withHashes)),
         shortUrlBase: shortUrls.base.startsWith('http') ? shortUrls.base : undefined,
         primaryHosts: shortUrls.primaryHosts.size === 0 ? undefined : Object.fromEntries(shortUrls.primaryHosts),
         nextCursor: next,
-      } satisfies Omit<OutputOf<typeof importExportOperations.exportLinks>, 'links'>);
+      };
     },
   };
 }

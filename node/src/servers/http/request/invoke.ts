@@ -27,6 +27,7 @@ import { ReadAge } from '../../shared/read-age.ts';
 import type { JsonBody } from './body.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 import type { Context, DescribeChange, RequestMessage } from './handler.ts';
+import { longListJson } from './long-list-json.ts';
 import { ownerFieldsOf, resolveOwnerFields, withWarnings } from './owner-fields.ts';
 import type { RequestAuthentication } from './request-authentication.ts';
 import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
@@ -178,6 +179,8 @@ function responseOf(request: ApiRequest, value: unknown, headers: Record<string,
   if (schema === undefined) return { status, headers };
   if (value instanceof StreamedText) return { status, headers, pieces: whileAdmitted(request, value.pieces) };
   if (operation.method === 'GET' && isNotModified(message.headers, headers['etag'])) return { status: 304, headers };
+  const bytes = longListJson(value);
+  if (bytes !== undefined) return { status, headers: { 'content-type': 'application/json', ...headers }, bytes };
   return { status, headers, text: value instanceof JsonText ? value.text : JSON.stringify(value) };
 }
 
