@@ -58,6 +58,8 @@ export const internalShares = {
   clickSliceBytes: { percent: 1.25, minMib: 2, maxMib: 16, withoutLimitMib: 16 },
   /** The links and referrers of the click index. Clicks that are not folded yet may take half as much again. */
   clickIndexBytes: { percent: 10, minMib: 8, maxMib: 256, withoutLimitMib: 256 },
+  /** The page cache of the search index while it scans a shard. */
+  searchScanBytes: { percent: 5, minMib: 4, maxMib: 64, withoutLimitMib: 16 },
   /** The keys and values of all caches that the node owns. */
   cachesBytes: { percent: 40, minMib: 16, maxMib: unbounded, withoutLimitMib: unbounded },
   /** The watches of the live port, and its room subscribers. */

@@ -18,15 +18,26 @@ export const latestCreationMs: number = Date.UTC(2248, 0);
 /** The sampling interval: one link in `sampleStride` is used to estimate how common a prefix is. */
 export const sampleStride = 1021;
 
-export const settings = `
+/** The size of SQLite's page cache, except during a scan. */
+export const cacheBytes: number = 4 * 2 ** 20;
+
+/** SQLite reads a negative size as KiB instead of pages. */
+export function setCacheSize(bytes: number): string {
+  return `PRAGMA cache_size = -${bytes / 1024}`;
+}
+
+export const settings: string = `
   PRAGMA locking_mode = EXCLUSIVE;
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;
   PRAGMA journal_size_limit = 8388608;
-  PRAGMA cache_size = -4096;
+  ${setCacheSize(cacheBytes)};
   PRAGMA temp_store = MEMORY;
   PRAGMA cell_size_check = ON;
 `;
+
+/** FTS5 writes a segment when its pending terms reach this size. A page of a scan fits, so it becomes one segment. */
+const pendingTermsBytes = 4 * 2 ** 20;
 
 export const isRemoved = "status IN ('expired', 'deleted')";
 
@@ -76,4 +87,5 @@ export const schema: string = `
   CREATE VIRTUAL TABLE postings USING fts5(
     terms, content = links, content_rowid = id, detail = none, columnsize = 0, tokenize = "ascii tokenchars '_'"
   );
+  INSERT INTO postings (postings, rank) VALUES ('hashsize', ${pendingTermsBytes});
 `;

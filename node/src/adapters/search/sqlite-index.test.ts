@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
@@ -229,4 +229,22 @@ test('links of one millisecond are all found and counted, although they arrive i
   expect(codes(index, { tags: ['print'] })).toEqual(['c5', 'c4', 'c3', 'c2', 'c1']);
   expect(index.countTags({}, 10)).toEqual([{ tag: 'print', count: 5 }]);
   expect(index.countCreators({}, 10)).toEqual([{ creatorId: 'ann', count: 5 }]);
+});
+
+test('a scan keeps more changed pages in memory, but only until the next commit', () => {
+  const file = temporaryFile();
+  const index = new SqliteIndex(file, 'test', 1000, 64 * 2 ** 20);
+  onTestFinished(() => index.close());
+  const largeLinks = (first: number): IndexedLink[] =>
+    Array.from({ length: 300 }, (_, i) => link(first + i, { notes: 'x'.repeat(20_000) }));
+  const writesToLog = (change: () => void): boolean => {
+    const before = readFileSync(`${file}-wal`);
+    change();
+    return !readFileSync(`${file}-wal`).equals(before);
+  };
+
+  const progress = { logIndex: 1, scanAfter: 'c' };
+  expect(writesToLog(() => index.update({ shard: 1, progress, links: largeLinks(0), removedCodes: [] }))).toBe(false);
+  index.commit();
+  expect(writesToLog(() => put(index, largeLinks(300)))).toBe(true);
 });

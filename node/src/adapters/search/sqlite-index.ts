@@ -51,7 +51,17 @@ import {
 } from './index-rows.ts';
 import type { Entry, Row } from './index-rows.ts';
 import { addCounts } from './link-counts.ts';
-import { hasStatus, isRemoved, latestCreationMs, schema, schemaVersion, sequenceBits, settings } from './schema.ts';
+import {
+  cacheBytes,
+  hasStatus,
+  isRemoved,
+  latestCreationMs,
+  schema,
+  schemaVersion,
+  sequenceBits,
+  setCacheSize,
+  settings,
+} from './schema.ts';
 import { similarCodes } from './similar-codes.ts';
 import { codesOfQuery, isLabelled, urlQueryTerm } from './terms.ts';
 
@@ -69,15 +79,17 @@ export class SqliteIndex implements SearchIndex {
   linkCount: number;
   readonly #db: DatabaseSync;
   readonly #maxLinks: number;
+  readonly #scanCacheBytes: number;
   readonly #statements = new Map<string, StatementSync>();
   #removedCount: number;
   /** The creation time of the newest evicted link of each kind. A labelled link has a tag or a UTM value. */
   readonly #evictedMs: Record<'plain' | 'labelled', number | undefined>;
 
   /** @throws Error if the file is damaged, or was built with a different `source`, `maxLinks` or schema version */
-  constructor(file: string, source: string, maxLinks: number) {
+  constructor(file: string, source: string, maxLinks: number, scanCacheBytes: number = cacheBytes) {
     this.#db = new DatabaseSync(file);
     this.#maxLinks = maxLinks;
+    this.#scanCacheBytes = scanCacheBytes;
     try {
       const meta = this.#initialize(`schema ${schemaVersion}, at most ${maxLinks} links, ${source}`);
       this.linkCount = Number(meta['link_count']);
@@ -116,6 +128,8 @@ export class SqliteIndex implements SearchIndex {
 
   update({ shard, progress, links, removedCodes }: IndexUpdate): void {
     if (!this.#db.isTransaction) this.#db.exec('BEGIN');
+    // Links are scanned by code but stored by age, so nearly every link of a scan changes a different page.
+    if (progress.scanAfter !== undefined) this.#db.exec(setCacheSize(this.#scanCacheBytes));
     const entries = links.filter((link) => !this.#isEvicted(link)).map(entryOf);
     const outdated = this.#rowsOf(removedCodes);
     const unchanged = new Set<string>();
@@ -150,7 +164,7 @@ export class SqliteIndex implements SearchIndex {
       this.#evictedMs.plain ?? null,
       this.#evictedMs.labelled ?? null,
     );
-    this.#db.exec('COMMIT');
+    this.#db.exec(`COMMIT; ${setCacheSize(cacheBytes)}`);
   }
 
   codesIn({ gte, lt = afterAllCodes }: RoutingRange): readonly string[] {

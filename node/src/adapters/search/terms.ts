@@ -65,10 +65,11 @@ export function linkTerms(link: IndexedLink): string {
   const utm = utmOfLink(link, urls);
   const phrases = phrasesOf(utm);
   const absentUtm = phrases.length === 0 ? undefined : alwaysSetFields(link, utm);
-  const terms = [...new Set(wordsOf(searchedText(link, urls)))];
+  // The empty first term yields the leading space, which would otherwise require a copy of the joined string.
+  const terms = ['', ...new Set(wordsOf(searchedText(link, urls)))];
   terms.push(...fieldTerms({ tags, creatorId, url, utm: phrases, disabled, domain, statuses: [status] }));
   terms.push(...excludingTerms({ absentUtm, excludeBlocked: link.block !== undefined }));
-  return ` ${terms.join(' ')}`;
+  return terms.join(' ');
 }
 
 /** Returns whether a link has a tag, or has ever had a UTM value. */

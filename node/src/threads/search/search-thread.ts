@@ -8,6 +8,7 @@ import { dataDirPaths, removeSearchIndex } from '../../adapters/system/data-dir.
 import { diskSpace } from '../../adapters/system/disk-space.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
+import { memorySizes } from '../../config/memory-budget.ts';
 import { serveCalls } from '../../engine/client/calls.ts';
 import type { SearchStorage } from '../../ports/search-index.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
@@ -27,7 +28,8 @@ const paths = dataDirPaths(config.data.dir);
 const storage: SearchStorage = {
   open: (source) => {
     mkdirSync(paths.search, { recursive: true, mode: 0o700 });
-    return new SqliteIndex(join(paths.search, 'index.db'), source, config.search.maxLinks);
+    const { searchScanBytes } = memorySizes(config);
+    return new SqliteIndex(join(paths.search, 'index.db'), source, config.search.maxLinks, searchScanBytes);
   },
   isUnusable: isUnusableIndex,
   remove: () => {
