@@ -39,6 +39,7 @@ const formatVersion = 1;
 const separator = '\0';
 const bucketDigits = 10;
 const seriesIdMaxBytes = 400;
+const seriesIdPattern = new RegExp(`^[^${separator}]+(?:${separator}[^${separator}]+)?$`);
 
 /**
  * Returns the ID of an internal series, which clients cannot address. The series is stored in the same shard as the
@@ -69,8 +70,7 @@ export function seriesRoutingKey(series: string): Uint8Array {
 }
 
 export function seriesIdProblem(series: string): string | undefined {
-  const parts = series.split(separator);
-  const isValid = parts.length <= 2 && !parts.includes('') && fitsUtf8(series, seriesIdMaxBytes);
+  const isValid = seriesIdPattern.test(series) && fitsUtf8(series, seriesIdMaxBytes);
   return isValid ? undefined : `a series ID must be one or two non-empty parts of at most ${seriesIdMaxBytes} bytes`;
 }
 

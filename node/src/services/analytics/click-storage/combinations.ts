@@ -9,7 +9,7 @@ import {
   scanCells,
   termsOf,
 } from '../../../core/links/clicks/rows/click-cells.ts';
-import type { CellBlock, CellList, Cells } from '../../../core/links/clicks/rows/click-cells.ts';
+import type { CellBlock, CellList, Cells, Terms } from '../../../core/links/clicks/rows/click-cells.ts';
 import { addAmount } from '../../../core/statemachine/rows/add-sums.ts';
 import { hashOfText } from '../../../core/statemachine/rows/hash-of-text.ts';
 import type { Visitor } from '../visitors/visitors.ts';
@@ -99,9 +99,13 @@ export function routeOf(term: string): { readonly country: string; readonly dest
 }
 
 export function combinationOf(visitor: CountedVisitor, ruleId = 0): string {
+  return joinTerms(visitorTerms(visitor, ruleId));
+}
+
+export function visitorTerms(visitor: CountedVisitor, ruleId = 0): Terms {
   const { kind, device = '', system: os = '', browser = '', app = '', isScan = false, country = '' } = visitor;
   const profile = profileTerm({ kind, device, os, browser, app, isScan, rule: ruleName(ruleId) });
-  return joinTerms([profile, country, visitor.hasReferrer ? (visitor.referrerHost ?? 'other') : '']);
+  return [profile, country, visitor.hasReferrer ? (visitor.referrerHost ?? 'other') : ''];
 }
 
 export function profileTerm({ kind, device, os, browser, app, isScan, rule }: Profile): string {

@@ -124,7 +124,9 @@ function writeLists(writer: ByteWriter, [profiles, countries, referrers]: Dictio
 function writeBlock(writer: ByteWriter, first: number, cells: NumberedCell[]): ByteWriter {
   writer.varint(first).varint(cells.length);
   let previous = 0;
-  for (const [number, count] of cells.sort((a, b) => a[0] - b[0])) {
+  // Most blocks of a segment have one cell, and `sort` allocates its work space even for those.
+  if (cells.length > 1) cells.sort((a, b) => a[0] - b[0]);
+  for (const [number, count] of cells) {
     writer.varint(2 * (number - previous) + (count === 1 ? 0 : 1));
     if (count !== 1) writer.varint(count);
     previous = number;

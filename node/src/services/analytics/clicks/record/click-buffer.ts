@@ -38,12 +38,13 @@ const cellBytes = 150;
 const unboundedCellsMax = 16_000;
 /** An event needs a cold lookup, and a command can have fewer of those than entries. */
 const rowsPerReport = Math.ceil(entriesPerSeriesMax / commandMaxRows);
+const notSent: readonly BatchId[] = [];
 
 /** The uncommitted visits of one series in one UTC hour. */
 class PendingClicks implements PendingItem<ClickAddition> {
   readonly series: string;
   readonly partition: number;
-  sentAs: readonly BatchId[] = [];
+  sentAs = notSent;
   count = 0;
   bytes = itemBytes;
   report: ClickReport | undefined;
@@ -96,7 +97,7 @@ class PendingClicks implements PendingItem<ClickAddition> {
 export function newClickBuffer(options: ClickBufferOptions): ClickBuffer {
   const { eventsKeepMs: keepMs = 0 } = options;
   const eventsOf = (items: readonly PendingClicks[]) => {
-    const reports = items.flatMap(({ report }) => report ?? []);
+    const reports = items.map(({ report }) => report).filter((report) => report !== undefined);
     return reports.length === 0 ? undefined : { keepMs, reports };
   };
   return new BatchBuffer(options, {

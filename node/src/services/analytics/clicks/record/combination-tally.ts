@@ -2,13 +2,12 @@
 // Collects visits between two commits, by link and combination. The series of creators and of the cluster are derived
 // only when the tally is drained. Under uniform traffic, it holds tens of thousands of links with one visit each. They
 // outlive the young generation, so each link must consist of few and small objects.
-import { termsOf } from '../../../../core/links/clicks/rows/click-cells.ts';
-import type { CellList, Terms } from '../../../../core/links/clicks/rows/click-cells.ts';
+import type { Cell, CellList, Terms } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { CancelTimer } from '../../../../ports/clock.ts';
 import { linkSeries, seriesRevision } from '../../../shared/link-series.ts';
 import { overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, VisitTarget } from '../../click-storage/click-series.ts';
-import { combinationOf, destinationKey, quarterMs, routeTerm } from '../../click-storage/combinations.ts';
+import { destinationKey, quarterMs, routeTerm, visitorTerms } from '../../click-storage/combinations.ts';
 import type { CountedVisitor, DestinationKey } from '../../click-storage/combinations.ts';
 import { afterFlushDelay } from '../../click-storage/flush-delay.ts';
 import type { FlushTimes } from '../../click-storage/flush-delay.ts';
@@ -45,7 +44,8 @@ export class CombinationTally {
   readonly #options: TallyOptions;
   #links: Tallied[] = [];
   readonly #byCode = new Map<string, Tallied>();
-  readonly #terms = new Map<string, Terms>();
+  /** The combinations by profile, country and referrer. A key of all three would have to be built for every visit. */
+  readonly #terms = new Map<string, Map<string, Map<string, Terms>>>();
   #quarter = 0;
   #cells = 0;
   #cancelTimer: CancelTimer | undefined;
@@ -64,7 +64,7 @@ export class CombinationTally {
       () => this.drain(),
     );
     const tallied = this.#tallied(link);
-    const terms = this.#termsOf(combinationOf(visitor, link.ruleId));
+    const terms = this.#shared(visitorTerms(visitor, link.ruleId));
     const count = countOf(tallied, terms, destinationKey(link.destinationId, link.linkUrlId));
     count.visits++;
     tallied.visits++;
@@ -100,13 +100,13 @@ export class CombinationTally {
     buffer.flush();
   }
 
-  #termsOf(combination: string): Terms {
-    let terms = this.#terms.get(combination);
-    if (terms === undefined) {
-      terms = termsOf(combination);
-      this.#terms.set(combination, terms);
-    }
-    return terms;
+  /** Returns the same object for equal terms. */
+  #shared(terms: Terms): Terms {
+    const [profile, country, referrer] = terms;
+    const byReferrer = innerMap(innerMap(this.#terms, profile), country);
+    const known = byReferrer.get(referrer);
+    if (known === undefined) byReferrer.set(referrer, terms);
+    return known ?? terms;
   }
 
   /** A code that was reused, transferred, reset or given another external ID meanwhile gets a second entry. */
@@ -121,6 +121,12 @@ export class CombinationTally {
     this.#links.push(link);
     return link;
   }
+}
+
+function innerMap<Value>(maps: Map<string, Map<string, Value>>, key: string): Map<string, Value> {
+  let map = maps.get(key);
+  if (map === undefined) maps.set(key, (map = new Map()));
+  return map;
 }
 
 /** Returns the link's count for a combination and a destination, which is added if it is missing. */
@@ -153,8 +159,13 @@ function cellsOfLink(link: Tallied, quarter: number): CellList {
 
 /** Sums the visits to several links, without their destinations. */
 function summedCells(links: readonly Tallied[], quarter: number): CellList {
-  const sums = new Map<Terms, number>();
+  const sums = new Map<Terms, Cell<string>>();
   for (const link of links)
-    for (const { terms, visits } of countsOf(link)) sums.set(terms, (sums.get(terms) ?? 0) + visits);
-  return [...sums].map(([[profile, country, referrer], count]) => ({ quarter, profile, country, referrer, count }));
+    for (const { terms, visits } of countsOf(link)) {
+      const [profile, country, referrer] = terms;
+      const sum = sums.get(terms);
+      if (sum === undefined) sums.set(terms, { quarter, profile, country, referrer, count: visits });
+      else sum.count += visits;
+    }
+  return [...sums.values()];
 }
