@@ -7,6 +7,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -75,8 +76,13 @@ function fileOf(pattern: RegExp, directory = path): string {
   return join(directory, name ?? expect.fail(`no file matches ${pattern.source}`));
 }
 
+/** RocksDB deletes the previous manifest in the background, so the directory can have two. */
+function currentManifest(directory = path): string {
+  return join(directory, readFileSync(join(directory, 'CURRENT'), 'utf8').trim());
+}
+
 function cutManifest(bytes: number, directory = path): void {
-  const manifest = fileOf(/^MANIFEST-/, directory);
+  const manifest = currentManifest(directory);
   truncateSync(manifest, statSync(manifest).size - bytes);
 }
 
@@ -166,7 +172,7 @@ describe('a store with missing or truncated files', () => {
 
   it('opens without a write-ahead log if a crash interrupted the creation of the store', async () => {
     await writeInRuns('a');
-    renameSync(fileOf(/^MANIFEST-/), join(path, 'MANIFEST-000001'));
+    renameSync(currentManifest(), join(path, 'MANIFEST-000001'));
     writeFileSync(join(path, 'CURRENT'), 'MANIFEST-000001\n');
     rmSync(fileOf(/\.log$/));
     await writeInRuns('b');
@@ -194,7 +200,7 @@ describe('a store with missing or truncated files', () => {
 
   it('is rejected after a clean shutdown if its manifest lacks the record of a flush', async () => {
     const engine = await RocksKvEngine.open({ path, budget: { ...defaultRocksBudget, stateMemtableBytes: 2 ** 20 } });
-    const manifest = fileOf(/^MANIFEST-/);
+    const manifest = currentManifest();
     const sizeAtStart = statSync(manifest).size;
     for (let i = 0; i < 4; i++) putText(engine, `k${i}`, 'x'.repeat(2 ** 19));
     await expect.poll(() => statSync(manifest).size, { timeout: 20_000 }).toBeGreaterThan(sizeAtStart);
@@ -205,7 +211,7 @@ describe('a store with missing or truncated files', () => {
 
   it('opens when a crash interrupted a write to its manifest', async () => {
     await writeInRuns('a', 'b');
-    writeFileSync(fileOf(/^MANIFEST-/), Uint8Array.of(1, 2, 3), { flag: 'a' });
+    writeFileSync(currentManifest(), Uint8Array.of(1, 2, 3), { flag: 'a' });
     await expectKeys('a', 'b');
   });
 
