@@ -151,7 +151,7 @@ export type Results = Readonly<Record<string, unknown>>;
 /** Runs the cases on a node of the current program, or of a release. The CLI runs in this process, which saves its startup. */
 export async function resultsOf(cli: typeof runCli, release?: { readonly program: string }): Promise<Results> {
   const set = ['links.publicUrl=https://go.example.net'];
-  await using cluster = await TestCluster.start({ nodes: 1, shards: 1, set, hasAuditLog: true, ...release });
+  await using cluster = await TestCluster.start({ nodes: 1, shards: 1, set, ...release });
   const script = new Script(cluster, cli);
   const results: Record<string, unknown> = {};
   for (const { name, run } of cases) results[name] = await run(script);

@@ -17,7 +17,7 @@ test.skipIf(!hasMaven)('a generated Java client compiles, and reads every respon
   const tokenFile = join(directory.path, 'token');
   writeFileSync(tokenFile, token);
   const set = [`auth.adminTokenFile=${tokenFile}`, 'webhooks.allowedNetworks=127.0.0.1'];
-  await using cluster = await TestCluster.start({ nodes: 1, hasAuditLog: true, set });
+  await using cluster = await TestCluster.start({ nodes: 1, set });
   using receiver = await startReceiver();
   const linesOf = async (name: string): Promise<readonly string[]> => {
     const command = programs(name);

@@ -4,7 +4,7 @@ import { join } from './testing/main-tasks.ts';
 import { adminToken, useSite } from './testing/site.ts';
 import { capture, choose, expectText, field, navigate, press, signIn } from './testing/steps.ts';
 
-const site = useSite({ authentication: true, hasAuditLog: true });
+const site = useSite({ authentication: true });
 
 test('an open console follows a new role and the removal from a team, and says so', async () => {
   const { api } = site;

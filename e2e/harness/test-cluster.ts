@@ -23,8 +23,6 @@ export interface ClusterOptions extends Launch {
   readonly replicas?: number;
   /** Node options, as `option=value`. */
   readonly set?: readonly string[];
-  /** Leaves the audit log at its default. It is otherwise off unless `set` enables it, because tests count rows and chunks. */
-  readonly hasAuditLog?: boolean;
   /** The data directory. Defaults to a new temporary directory. */
   readonly data?: string;
   /** Defaults to a free range of ports. */
@@ -79,8 +77,7 @@ export class TestCluster implements AsyncDisposable {
     if (options.demo === true) args.push('--demo');
     if (options.replicas !== undefined) args.push('--replicas', String(options.replicas));
     if (options.hasResp === true) args.push('--resp');
-    const defaults = options.hasAuditLog === true ? [] : ['events.keepDays=0'];
-    for (const setting of new Set([...defaults, ...(options.set ?? [])])) args.push('--set', setting);
+    for (const setting of new Set(options.set)) args.push('--set', setting);
     const cluster = new TestCluster({ ...options, data, basePort });
     cluster.#spawnDev(args);
     return cluster.#awaitStart();

@@ -19,7 +19,7 @@ it(
   '`events --follow` continues after a failover, and the CLI warns if nodes disagree about events.keepDays',
   { tags: ['smoke'] },
   async () => {
-    await using cluster = await TestCluster.start({ nodes: 3, shards: 2, hasAuditLog: true });
+    await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
     await eventually('ready', () => /^ready$/m.test(cluster.output));
     const nodes = cluster.nodes.map((node) => node.api);
     const { api } = connect({ nodes, timeoutMs: 60_000 });
@@ -56,7 +56,7 @@ it(
 );
 
 it('a link that expires after its upload gets one event', async () => {
-  await using cluster = await TestCluster.start({ nodes: 1, shards: 1, replicas: 1, hasAuditLog: true });
+  await using cluster = await TestCluster.start({ nodes: 1, shards: 1, replicas: 1 });
   await eventually('ready', () => /^ready$/m.test(cluster.output));
   const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: 60_000 });
   const expiresAt = new Date(Date.now() + 45_000).toISOString();
@@ -75,7 +75,6 @@ it('a read-only region lists the home region’s events and audits its own incom
     regions: 'eu:1,us:1',
     replicas: 1,
     regionDelayMs: 80,
-    hasAuditLog: true,
   });
   await eventually('ready', () => /^ready$/m.test(cluster.output));
   const apiOf = (index: number) => connect({ nodes: [cluster.node(index).api], timeoutMs: 60_000 }).api;

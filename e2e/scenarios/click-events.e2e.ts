@@ -26,7 +26,6 @@ test(
   async () => {
     await using cluster = await TestCluster.start({
       nodes: 1,
-      hasAuditLog: true,
       set: ['webhooks.allowedNetworks=127.0.0.1'],
     });
     const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: patienceMs });
@@ -62,7 +61,7 @@ test(
 
 test('delivered clicks add up to the statistics, although each node is killed in turn', { timeout }, async () => {
   const set = ['webhooks.allowedNetworks=127.0.0.1', 'counters.flushMs=100'];
-  await using cluster = await TestCluster.start({ nodes: 3, shards: 2, hasAuditLog: true, set });
+  await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set });
   const { api } = connect({ nodes: cluster.nodes.map((node) => node.api), timeoutMs: patienceMs });
   using receiver = await startReceiver();
   receiver.secret = (await api.createWebhook({ body: { url: receiver.url, types: ['link.clicked'] } })).secret;

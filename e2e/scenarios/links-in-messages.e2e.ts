@@ -34,7 +34,7 @@ test(
       'links.publicUrl=https://go.example',
       'webhooks.allowedNetworks=127.0.0.1',
     ];
-    await using cluster = await TestCluster.start({ nodes: 1, hasAuditLog: true, set });
+    await using cluster = await TestCluster.start({ nodes: 1, set });
     using receiver = await startReceiver();
     const node = cluster.node(0);
     const { api } = connect({ nodes: [node.api], token: adminToken });

@@ -40,7 +40,7 @@ export async function loadYear(plan: LoadPlan, processes: Processes): Promise<Lo
   }
   if (existsSync(data)) throw new Error(`${data} has an incomplete load; delete it`);
   const year = { links, visits, basePort, endMs: Math.floor(Date.now() / dayMs) * dayMs };
-  const cluster = await TestCluster.start({ nodes: 1, data, basePort, program, hasAuditLog: true, isDetached: true });
+  const cluster = await TestCluster.start({ nodes: 1, data, basePort, program, isDetached: true });
   processes.add(async () => cluster.stop());
   const node = cluster.node(0);
   note(`creating ${links} links`);

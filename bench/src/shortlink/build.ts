@@ -5,7 +5,7 @@ import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
 import { releasedTree } from '../../../compat/tools/released-tree.ts';
-import { commitOf, releasedVersions } from '../../../compat/tools/releases.ts';
+import { commitOf, levelOf, releasedVersions } from '../../../compat/tools/releases.ts';
 import type { ReleasedVersion } from '../../../compat/tools/releases.ts';
 import { buildBundledProgram } from '../../../e2e/harness/bundled-program.ts';
 import { root, shortlink } from '../../../e2e/harness/program.ts';
@@ -14,10 +14,14 @@ import { root, shortlink } from '../../../e2e/harness/program.ts';
 export interface Build {
   readonly program: string;
   readonly name: string;
+  /** The options that restore a node's defaults, where `shortlink dev` of this build overrides them. */
+  readonly nodeDefaults?: readonly string[];
 }
 
 const directory = join(root, '.data', 'bench-package');
 const inputs = ['{api,bin,client,common,console,importer,node,proto,tools}/**', 'package.json', 'package-lock.json'];
+/** In releases below this feature level, the audit log is off by default, but `shortlink dev` enables it. */
+const auditedByDefaultLevel = 12;
 let current: Build | undefined;
 
 /**
@@ -40,7 +44,8 @@ export async function releaseBuild(version: ReleasedVersion = latestRelease): Pr
     if ('missing' in tree) throw new Error(tree.missing);
     execFileSync(process.execPath, [join(tree.path, 'tools', 'package.ts'), '--into', into], { stdio: 'inherit' });
   }
-  return { program: join(into, 'bin', 'shortlink'), name: `bundled build of release ${version}` };
+  const nodeDefaults = levelOf(version) < auditedByDefaultLevel ? ['events.keepDays=0'] : [];
+  return { program: join(into, 'bin', 'shortlink'), name: `bundled build of release ${version}`, nodeDefaults };
 }
 
 function bundledBuild(): Build {

@@ -26,14 +26,13 @@ export async function startCluster(
   processes: Processes,
   { directory, settings, build, ...plan }: ClusterPlan,
 ): Promise<TestCluster> {
-  const { program, name } = build ?? defaultBuild();
+  const { program, name, nodeDefaults = [] } = build ?? defaultBuild();
   processes.setups.add(describeSetup(name, settings, process.env));
   const cluster = await TestCluster.start({
     ...plan,
     program,
     data: directory,
-    set: settings,
-    hasAuditLog: true,
+    set: [...nodeDefaults, ...settings],
     isDetached: true,
   });
   processes.add(async () => cluster.stop());
