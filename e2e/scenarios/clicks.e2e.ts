@@ -116,7 +116,7 @@ test('clicks are filtered by the rule that matched, and exported with it', async
   });
   const { out } = await cli(cluster, 'link', 'export-clicks', 'app', '--rows', 'combinations', '--os', 'ios');
   expect(out).toMatch(
-    /^code,deleted,start,.*\napp,false,\S+Z,15,click,,mobile,ios,Safari,,,false,https:\/\/apps\.example\/ios,,[12],https:\/\/apps\.example\/ios,,,$/m,
+    /^code,deleted,start,.*\napp,false,\S+Z,15,click,,mobile,ios,Safari,,,false,https:\/\/apps\.example\/ios,,[12],https:\/\/apps\.example\/ios,,,,$/m,
   );
   await apiOf(0).deleteLink({ code: 'app' });
 });

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
 import type { Api } from '../../client/src/index.ts';
 import { AuditedData, auditSettings } from '../harness/audited-data.ts';
-import { cli, withoutAuthentication } from '../harness/command-line.ts';
+import { cli } from '../harness/command-line.ts';
 import { createLink, follow } from '../harness/links-api.ts';
 import { ManagedData } from '../harness/managed-data.ts';
 import { metric } from '../harness/metric.ts';
@@ -41,14 +41,14 @@ function homeOf({ shards }: Api.Cluster, code: string): string | undefined {
 }
 
 /** Salvages the region `us` as documented, and starts the new cluster. */
-async function salvage(cluster: TestCluster, ...flags: readonly string[]): Promise<TestCluster> {
+async function salvage(cluster: TestCluster, tokenFile?: string): Promise<TestCluster> {
   const { exitCode, out, err } = await cli(
     { nodes: [cluster.node(3)] },
     'cluster',
     'salvage',
     '--lost',
     'node0,node1,node2',
-    ...flags,
+    ...(tokenFile === undefined ? [] : ['--token', token]),
   );
   expect({ exitCode, out, err }).toMatchObject({
     exitCode: 0,
@@ -56,9 +56,10 @@ async function salvage(cluster: TestCluster, ...flags: readonly string[]): Promi
   });
   const [data, basePort] = [join(cluster.data, 'new'), await freeBasePort(1)];
   const words = (/^shortlink (.*)$/m.exec(out)?.[1] ?? '').replace('DIR', data).split(' ');
-  expect(
-    await cli(cluster, ...words, ...withoutAuthentication, '--nodes', '1', '--base-port', String(basePort)),
-  ).toMatchObject({ exitCode: 0 });
+  const set = tokenFile === undefined ? [] : ['--set', `auth.adminTokenFile=${tokenFile}`];
+  expect(await cli(cluster, ...words, ...set, '--nodes', '1', '--base-port', String(basePort))).toMatchObject({
+    exitCode: 0,
+  });
   return TestCluster.open({ data, basePort, nodes: 1 });
 }
 
@@ -256,7 +257,7 @@ it(
     }
 
     for (const node of cluster.nodes.slice(0, 3)) await node.kill();
-    await using rebuilt = await salvage(cluster, ...admin);
+    await using rebuilt = await salvage(cluster, join(data, 'token'));
     for (const code of Object.values(codes))
       expect(await apiOf(rebuilt.node(0), token).getLink({ code })).toMatchObject({ title: `round ${rounds - 1}` });
     await managed.expectStored(rebuilt.node(0), ['', 'us']);

@@ -62,10 +62,8 @@ test('the first search builds the index from cold and hot links', async () => {
   for (let i = 0; i < rows.length; i += 800) await api.createLinks({ body: { links: rows.slice(i, i + 800) } });
   for (const { code } of rows) existing.add(code);
   expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
-  await eventually(
-    'all links to be cold',
-    async () => (await metric(cluster.node(0), 'shortlink_node_hot_keys')) === 0,
-  );
+  // The audit events of the two shards' uploads can stay hot.
+  await eventually('all links to be cold', async () => (await metric(cluster.node(0), 'shortlink_node_hot_keys')) <= 2);
   await api.updateLink({ code: 'z-1', body: { tags: ['hot'] } });
   await api.createLink({ body: { code: 'z-alias', url: 'alias-of:0-0' } });
   expect((await cli(cluster, 'link', 'delete', '0-0')).err).toMatch(/the aliases of 0-0: z-alias\s*$/);

@@ -16,8 +16,8 @@ async function create(cluster: TestCluster, ...codes: readonly string[]): Promis
   }
 }
 
-/** Click counting would add hot rows between the uploads. */
-const set = ['clicks.enabled=false'];
+/** Click counting and the audit log would add hot rows between the uploads. */
+const set = ['clicks.enabled=false', 'events.keepDays=0'];
 const codesOf = (prefix: string): string[] => Array.from({ length: 30 }, (_, i) => `${prefix}${i}`);
 
 it('shard upload --wait returns once all rows are cold, and the links still redirect', async () => {
