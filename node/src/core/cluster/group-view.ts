@@ -25,7 +25,10 @@ export interface GroupObservation {
    * meta group.
    */
   readonly generations: readonly { readonly id: number; readonly rows: number }[];
-  /** `match` is 0 for a replica that is waiting for a snapshot, because it cannot acknowledge entries until then. */
+  /**
+   * `match` is 0 for a replica that is waiting for a snapshot, because it cannot acknowledge entries until then.
+   * `recentActive` is true if the replica has responded within the last election timeout.
+   */
   readonly progress: readonly { readonly id: ReplicaId; readonly match: number; readonly recentActive: boolean }[];
   /** Undefined if the group has no learners. */
   readonly lags?: readonly LearnerLag[] | undefined;

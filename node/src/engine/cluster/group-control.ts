@@ -148,10 +148,10 @@ export function observe(replica: Replica, nowMs: number): GroupObservation {
     confState: status.confState,
     commit: status.hardState.commit,
     generations: replica.machine.status().generations,
-    progress: status.progress.map(({ id, match, state, recentActive }) => ({
+    progress: status.progress.map(({ id, match, state }) => ({
       id,
       match: state === 'snapshot' ? 0 : match,
-      recentActive,
+      recentActive: id === replica.replicaId || replica.silence.isResponsive(id),
     })),
     load: replica.load(nowMs),
     ...(status.confState.learners.length > 0 && { lags: replica.lags.report(nowMs) }),

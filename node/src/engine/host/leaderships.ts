@@ -38,7 +38,7 @@ export async function drainLeaderships(
 function bestTransferee(replica: Replica): number | undefined {
   const { progress, confState, leadTransferee } = replica.fullStatus();
   const ready = progress.filter(
-    (p) => p.id !== replica.key.replicaId && p.recentActive && !p.isLearner && confState.voters.includes(p.id),
+    ({ id }) => id !== replica.replicaId && confState.voters.includes(id) && replica.silence.isResponsive(id),
   );
   if (ready.some(({ id }) => id === leadTransferee)) return leadTransferee;
   const turn = (id: number): number => replica.triedTransferees.indexOf(id);
