@@ -27,7 +27,7 @@ test('the console shows held clicks and a superseded cluster, and no longer call
   await expectAccessible(page);
 
   const link = await site.open('/links/held');
-  await expectText(link, 'Uploads and backups have stopped.');
+  await expectText(link, 'A restored cluster has replaced this one.');
   await expectText(link, 'Recent clicks are missing until the server can store them.');
   await expectAccessible(link);
 });
