@@ -9,7 +9,9 @@ import { readCluster } from '../../crd/read-cluster.ts';
 import { replicasOf } from '../../crd/replicas.ts';
 import { isFields } from '../../crd/schema.ts';
 import type { Fields, Schema } from '../../crd/schema.ts';
+import { fileOptions } from '../../desired/file-options.ts';
 import { mergePod } from '../../desired/merge.ts';
+import { variablesOf } from '../../desired/node-options.ts';
 import { resources } from '../../desired/resources.ts';
 import { propagationMs } from '../../plan/certificate-renewal.ts';
 import { isTrue } from '../kube/kube-views.ts';
@@ -88,7 +90,12 @@ function nodesAccept(spec: Fields): boolean {
   const read = readCluster({ apiVersion: clusters.apiVersion, kind: clusters.kind, metadata: { name: 'links' }, spec });
   if (!('cluster' in read)) return false;
   const options = nodeOptionValues(read.cluster);
-  const loaded = loadConfig({ argv: [], env: {}, file: { name: '', directory: '/', text: JSON.stringify(options) } });
+  // Pods get the options outside the file as variables, which may be empty to select the default.
+  const part = (isInFile: boolean): typeof options =>
+    Object.fromEntries(Object.entries(options).filter(([name]) => fileOptions.has(name) === isInFile));
+  const text = JSON.stringify(part(true));
+  const env = Object.fromEntries(variablesOf(part(false)).map(({ name, value }) => [name, value]));
+  const loaded = loadConfig({ argv: [], env, file: { name: '', directory: '/', text } });
   return !('problems' in loaded) || loaded.problems.every(({ option }) => !(option in options));
 }
 
