@@ -41,6 +41,8 @@ test.for(
       'eve@a invite; eve@a provisionMistaken; defaults; eve@a claimOtherAddress; eve@a deactivate',
     'a corrected account does not protect a leaver':
       'eve@a invite; fin@b provisionMistaken; fin@b correctAccount; eve@a provisionUserName; eve@a deactivate',
+    'a key is for the person who once verified an address, not for one who claims it':
+      'eve@a signInVerified; eve@a signInUnverified; fin@b claimOtherAddress; eve@a keyForAddress',
     'a key follows a demotion': 'eve@a signInVerified; eve@a keyForPerson; eve@a signInAsMember',
     'a key for an ID ends with its person': 'eve@a invite; eve@a keyForId; eve@a disableUser; eve@a enableUser',
     'a reactivated guest no longer depends on the account':
