@@ -151,7 +151,7 @@ export function observe(replica: Replica, nowMs: number): GroupObservation {
     progress: status.progress.map(({ id, match, state }) => ({
       id,
       match: state === 'snapshot' ? 0 : match,
-      recentActive: id === replica.replicaId || replica.silence.isResponsive(id),
+      recentActive: replica.isResponsive(id),
     })),
     load: replica.load(nowMs),
     ...(status.confState.learners.length > 0 && { lags: replica.lags.report(nowMs) }),

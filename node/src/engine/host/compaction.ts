@@ -65,9 +65,7 @@ function neededByFollowers(replica: Replica, keep: LogLimits): number {
     return Number.POSITIVE_INFINITY;
   }
   const status = replica.fullStatus();
-  const matches = status.progress
-    .filter(({ id }) => id === replica.replicaId || replica.silence.isResponsive(id))
-    .map(({ match }) => match);
+  const matches = status.progress.filter(({ id }) => replica.isResponsive(id)).map(({ match }) => match);
   const needed = Math.max(indexKeeping(replica, extendedLimits(keep)), Math.min(Number.POSITIVE_INFINITY, ...matches));
   return Math.min(needed, neededByCatchUps(replica, status, keep));
 }

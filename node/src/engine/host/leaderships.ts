@@ -38,7 +38,7 @@ export async function drainLeaderships(
 function bestTransferee(replica: Replica): number | undefined {
   const { progress, confState, leadTransferee } = replica.fullStatus();
   const ready = progress.filter(
-    ({ id }) => id !== replica.replicaId && confState.voters.includes(id) && replica.silence.isResponsive(id),
+    ({ id }) => id !== replica.replicaId && confState.voters.includes(id) && replica.isResponsive(id),
   );
   if (ready.some(({ id }) => id === leadTransferee)) return leadTransferee;
   const turn = (id: number): number => replica.triedTransferees.indexOf(id);

@@ -174,6 +174,11 @@ export class Replica {
     return !this.isLeader && this.machine.appliedIndex < this.reads.missedIndex;
   }
 
+  /** On a leader, returns true for itself and for each follower that has responded within the last election timeout. */
+  isResponsive(id: ReplicaId): boolean {
+    return id === this.replicaId || this.silence.isResponsive(id);
+  }
+
   status(): BasicStatus {
     return this.raw.basicStatus();
   }
