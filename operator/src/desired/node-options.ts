@@ -38,7 +38,7 @@ export function nodeConfig(cluster: ClusterInput, facts: Facts): string {
 }
 
 /** The options of a gs:// or azure:// store are variables, because existing pods have them in that form. */
-function isInFile(name: string, { options }: PodInput): boolean {
+export function isInFile(name: string, { options }: Pick<PodInput, 'options'>): boolean {
   const url = options['objectStore.url'];
   const service = name.startsWith('objectStore.') && typeof url === 'string' ? bucketServiceOf(url) : undefined;
   return fileOptions.has(name) && service !== 'gs' && service !== 'azure';

@@ -9,9 +9,8 @@ import { readCluster } from '../../crd/read-cluster.ts';
 import { replicasOf } from '../../crd/replicas.ts';
 import { isFields } from '../../crd/schema.ts';
 import type { Fields, Schema } from '../../crd/schema.ts';
-import { fileOptions } from '../../desired/file-options.ts';
 import { mergePod } from '../../desired/merge.ts';
-import { variablesOf } from '../../desired/node-options.ts';
+import { isInFile, variablesOf } from '../../desired/node-options.ts';
 import { resources } from '../../desired/resources.ts';
 import { propagationMs } from '../../plan/certificate-renewal.ts';
 import { isTrue } from '../kube/kube-views.ts';
@@ -91,8 +90,8 @@ function nodesAccept(spec: Fields): boolean {
   if (!('cluster' in read)) return false;
   const options = nodeOptionValues(read.cluster);
   // Pods get the options outside the file as variables, which may be empty to select the default.
-  const part = (isInFile: boolean): typeof options =>
-    Object.fromEntries(Object.entries(options).filter(([name]) => fileOptions.has(name) === isInFile));
+  const part = (ofFile: boolean): typeof options =>
+    Object.fromEntries(Object.entries(options).filter(([name]) => isInFile(name, { options }) === ofFile));
   const text = JSON.stringify(part(true));
   const env = Object.fromEntries(variablesOf(part(false)).map(({ name, value }) => [name, value]));
   const loaded = loadConfig({ argv: [], env, file: { name: '', directory: '/', text } });
