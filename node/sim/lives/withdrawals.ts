@@ -54,7 +54,7 @@ const grants: Readonly<Record<string, Grant>> = {
     await new Sessions(tools, config.auth).create({ id, token: '', role: 'admin', method: 'invitation' }, call);
     return {
       withdraw: async (node) => new Sessions(node.tools, config.auth).deleteAll(id, node.call),
-      works: async (node) => (await new Sessions(node.tools, config.auth).list(id, node.call)).length > 0,
+      works: async (node) => (await new Sessions(node.tools, config.auth).list([id], node.call)).length > 0,
     };
   },
   block: ofLink(async ({ links, call }, code) => links.setBlocked(code, true, call)),

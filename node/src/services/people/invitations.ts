@@ -22,7 +22,7 @@ import type { NewSession } from './sessions.ts';
 import { personSuspension } from './suspensions.ts';
 import { deleteSessions } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
-import { addressIn, noAccount, union } from './user-record.ts';
+import { addressIn, noAccount, principalIdsOf, union } from './user-record.ts';
 import type { Invitation, Invited, StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
@@ -157,7 +157,7 @@ export class Invitations {
     if (suspension !== undefined) throw new ServiceError('preconditionFailed', suspension, { reason: 'suspended' });
     // A browser that renews its session has replaced the issuing one by the time that it retries.
     if (invitation.acceptedBy !== undefined) return user;
-    return (await this.#hasIssuer(invitation, attempt.isAdmin, options)) ? user : invalidInvitation();
+    return (await this.#hasIssuer(user, invitation, attempt.isAdmin, options)) ? user : invalidInvitation();
   }
 
   async accept(
@@ -199,7 +199,7 @@ export class Invitations {
   ): Promise<{ readonly expiresAtMs: number; readonly isValid: boolean } | undefined> {
     const invitation = this.#currentOf(user);
     if (invitation === undefined || invitation.acceptedBy !== undefined) return undefined;
-    return { expiresAtMs: invitation.expiresAtMs, isValid: await this.#hasIssuer(invitation, isAdmin, options) };
+    return { expiresAtMs: invitation.expiresAtMs, isValid: await this.#hasIssuer(user, invitation, isAdmin, options) };
   }
 
   /** Skips and retires an ID that a stored key names, because that key would act as the new person. */
@@ -218,12 +218,13 @@ export class Invitations {
 
   /** Without this check, someone who is about to lose access could keep a URL for later. */
   async #hasIssuer(
+    user: StoredUser,
     { issuerId, sessionId }: Invitation,
     isAdmin: Attempt['isAdmin'],
     options: WriteOptions,
   ): Promise<boolean> {
     if (sessionId === undefined) return isAdmin(issuerId);
-    return (await this.#stores.sessions.list(issuerId, options)).some(({ id }) => id === sessionId);
+    return (await this.#stores.sessions.list(principalIdsOf(user), options)).some(({ id }) => id === sessionId);
   }
 
   /** Makes the user an invited one. Their account stays listed, so it continues them if its provider returns. */

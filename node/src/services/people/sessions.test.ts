@@ -30,7 +30,7 @@ it('sessions have their usual lifetime while shard time is ahead of the clock', 
   expect(await Promise.all([earlier, misdated, later].map(isValid))).toEqual([true, false, true]);
   shards.nowMs += 12 * 3_600_000;
   expect(await isValid(later)).toBe(false);
-  expect(await node().list('bob', options)).toEqual([]);
+  expect(await node().list(['bob'], options)).toEqual([]);
 });
 
 it('a session that was revoked while it looked expired stays revoked when the clock is set back', async () => {

@@ -143,10 +143,11 @@ export class Sessions {
     return { id, parentId: value.parentId, expiresAtMs, isParent };
   }
 
-  /** Lists a parent's sessions, newest first. @throws ServiceError */
-  async list(parentId: string, options: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
+  /** Lists each parent's sessions, newest first. A merged user has sessions under several IDs. @throws ServiceError */
+  async list(parentIds: readonly string[], options: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
     const nowMs = this.#dependencies.clock.nowMs();
-    return (await this.#stored(parentId, options)).filter(({ expiresAtMs = 0 }) => expiresAtMs > nowMs);
+    const lists = await Promise.all(parentIds.map(async (parentId) => this.#stored(parentId, options)));
+    return lists.flat().filter(({ expiresAtMs = 0 }) => expiresAtMs > nowMs);
   }
 
   /** A session that began under a clock far ahead would outlast its lifetime by as much. */

@@ -63,7 +63,7 @@ async function start(options: Partial<ChunkClusterOptions> = {}) {
       (await run(services.apiKeys.create({ name, role: 'admin', creatorId: name }, timeout))).key.id,
     key: async (id: string) => run(services.apiKeys.find(id, linearizable)),
     signIn: async (id: string) => run(services.sessions.create({ id, token: '', role: 'admin' }, timeout)),
-    sessionCount: async (id: string) => (await run(services.sessions.list(id, timeout))).length,
+    sessionCount: async (id: string) => (await run(services.sessions.list([id], timeout))).length,
     backUp: async (backup: string): Promise<void> => {
       await during(chunks, cluster.node.backups.submit({ kind: 'create', backup }, timeout));
       await chunks.until('the backup', () => namesIn(backups, `backups/${backup}`).length > 0);

@@ -27,12 +27,8 @@ export function deviceHandlers(stores: PeopleServices): Handlers<typeof deviceOp
       remaining.map(({ message }) => message),
     );
   };
-  const sessionsOf = async (id: string, { options }: Context): ReturnType<typeof sessions.list> => {
-    const lists = principalIdsOf(stores.users.peek(id) ?? { id }).map(async (parentId) =>
-      sessions.list(parentId, options),
-    );
-    return (await Promise.all(lists)).flat();
-  };
+  const sessionsOf = async (id: string, { options }: Context): ReturnType<typeof sessions.list> =>
+    sessions.list(principalIdsOf(stores.users.peek(id) ?? { id }), options);
   return {
     listSessions: async (_input, context) => {
       const { userId, sessionId } = ownSession(context);
