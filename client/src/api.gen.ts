@@ -1894,7 +1894,7 @@ export interface Colleagues {
     /** Replaces `user:ID` as the owner of links and as a team member, for someone who began with their address. */
     readonly creatorId?: string;
     readonly email?: string;
-    /** True if the provider reports that it has not verified `email`. */
+    /** True if the provider reports that it has not verified `email`, and no earlier sign-in or merge has confirmed it. */
     readonly emailUnverified?: boolean;
   }>;
 }
@@ -3365,7 +3365,7 @@ export interface OwnerCandidate {
   /** All creator IDs of a person, which a ban of `person:ID` covers. */
   readonly creatorIds?: ReadonlyArray<string>;
   readonly keyName?: string;
-  /** True if the provider reports that it has not verified `email`. */
+  /** True if the provider reports that it has not verified `email`, and no earlier sign-in or merge has confirmed it. */
   readonly emailUnverified?: boolean;
 }
 
@@ -4323,7 +4323,7 @@ export interface User {
   readonly providerGone?: boolean;
   readonly name: string;
   readonly email?: string;
-  /** True if the provider reports that it has not verified `email`. */
+  /** True if the provider reports that it has not verified `email`, and no earlier sign-in or merge has confirmed it. */
   readonly emailUnverified?: boolean;
   /** As of the last sign-in. */
   readonly groups: ReadonlyArray<string>;

@@ -81,7 +81,12 @@ export const user = z
       .describe('True if the user’s provider is no longer configured, so they can be invited.'),
     name: z.string(),
     email: z.string().optional(),
-    emailUnverified: z.boolean().optional().describe('True if the provider reports that it has not verified `email`.'),
+    emailUnverified: z
+      .boolean()
+      .optional()
+      .describe(
+        'True if the provider reports that it has not verified `email`, and no earlier sign-in or merge has confirmed it.',
+      ),
     groups: z.array(z.string()).describe('As of the last sign-in.'),
     role: z.enum(roles).optional().describe('Absent if no role applies, in which case the user has no access.'),
     disabled: z.boolean(),

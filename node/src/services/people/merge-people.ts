@@ -143,7 +143,7 @@ function signInWarnings({ users }: OwnerServices, target: User, source: User): r
     warnings.push(
       `the role of ${describePerson(other)} changes from ${users.roleOf(other) ?? 'none'} to ${role ?? 'none'}`,
     );
-  if (lead.isEmailUnverified === true)
+  if (users.hasUnverifiedAddress(lead))
     warnings.push(
       `the provider reports the address of ${describePerson(lead)} as unverified; check who uses that account`,
     );

@@ -9,7 +9,7 @@ import type { ApiKey } from './api-keys.ts';
 import type { Owners, ResolveOptions } from './owners.ts';
 import type { Team } from './teams.ts';
 import { idsOf, ownerIdsOf, principalIdsOf } from './user-record.ts';
-import type { User } from './users.ts';
+import type { User, Users } from './users.ts';
 
 interface Candidate {
   readonly kind: 'person' | 'team' | 'apiKey';
@@ -54,9 +54,9 @@ interface MatchOptions extends ResolveOptions {
 
 const suggestionsMax = 3;
 
-export function personEntry(user: User, creatorIds = ownerIdsOf(user)): Entry {
+export function personEntry(users: Users, user: User, creatorIds = ownerIdsOf(user)): Entry {
   const { id, name, email } = user;
-  const emailUnverified = (user.isEmailUnverified === true && user.isEmailConfirmed !== true) || undefined;
+  const emailUnverified = users.hasUnverifiedAddress(user) || undefined;
   const label = email === undefined ? name : `${name} (${email}${emailUnverified ? ', unverified' : ''})`;
   const addresses = email === undefined ? [] : [email];
   return {

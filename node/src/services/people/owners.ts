@@ -235,9 +235,8 @@ export class Owners {
       const person = await users.find(name.id, linearizable(options));
       return person === undefined ? [] : [person];
     }
-    // Some providers let an account claim any address.
     const isListed = (user: User): boolean =>
-      (user.isEmailUnverified === true ? users.confirmedAddressOf(user) : addressIn(user.email)) === name.address;
+      addressIn(user.email) === name.address && !users.hasUnverifiedAddress(user);
     return (await this.#visibleAt([name.address], options)).filter((user) => isListed(user) || user.creatorId === text);
   }
 

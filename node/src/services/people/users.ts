@@ -115,6 +115,11 @@ export class Users {
     return invited !== undefined || isEmailConfirmed === true || id === this.idOfAddress(address) ? address : undefined;
   }
 
+  /** Whether the user has merely claimed their address, as some providers allow. Such an address selects nobody. */
+  hasUnverifiedAddress(user: StoredUser): boolean {
+    return user.isEmailUnverified === true && this.confirmedAddressOf(user) === undefined;
+  }
+
   /** Whether the user's account is at a provider that is no longer configured. */
   isProviderGone({ invited, issuer }: StoredUser): boolean {
     return invited === undefined && bareIssuer(issuer) !== bareIssuer(this.#policy.issuer);
@@ -175,7 +180,7 @@ export class Users {
       (user) =>
         addressIn(user.email) === address &&
         !user.invited &&
-        user.isEmailUnverified !== true &&
+        !this.hasUnverifiedAddress(user) &&
         this.externalIdOf(user) !== undefined,
     );
   }

@@ -66,6 +66,7 @@ async function ownersVisibleTo(
   caller: Principal,
   options: RequestOptions,
 ): Promise<readonly Entry[]> {
+  const { users } = services;
   const [allTeams, directory] = await Promise.all([
     services.teams.list(options),
     viewerOf(caller).seesPeople ? wholeDirectory(services, options) : undefined,
@@ -73,8 +74,8 @@ async function ownersVisibleTo(
   const seesAllTeams = caller.may(read('links', 'all'));
   const teams = allTeams.filter((team) => seesAllTeams || isInTeam(caller, team)).map(teamEntry);
   const people =
-    directory?.people.map((user) => personEntry(user, directory.belongingsOf(user).creatorIds)) ??
-    (mayListColleagues(caller) ? await colleaguesOf(services, options) : []).map((user) => personEntry(user));
+    directory?.people.map((user) => personEntry(users, user, directory.belongingsOf(user).creatorIds)) ??
+    (mayListColleagues(caller) ? await colleaguesOf(services, options) : []).map((user) => personEntry(users, user));
   const keys = directory?.keys.map((key) => keyEntry(key, services.apiKeys.statusOf(key) === 'active')) ?? [];
   const listed = [...people, ...teams, ...keys];
   const own = entryOfCaller(services, caller);
@@ -84,7 +85,7 @@ async function ownersVisibleTo(
 /** Describes the person behind a session or a personal key, or else the key or token itself. */
 function entryOfCaller({ users }: PeopleServices, caller: Principal): Entry {
   const user = caller.user && users.peek(caller.user.id);
-  if (user !== undefined) return personEntry(user);
+  if (user !== undefined) return personEntry(users, user);
   const creatorId = memberOf(caller)?.creatorId ?? caller.name;
   return { owner: { kind: 'apiKey', creatorId, label: `${caller.name} (you)` }, names: [caller.name] };
 }

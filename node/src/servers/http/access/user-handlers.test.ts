@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { CreatedPersonalKey } from '@shortlink/client/api.gen.ts';
+import type { CreatedPersonalKey, User } from '@shortlink/client/api.gen.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { maxPersonalKeys } from '../../../services/people/api-keys.ts';
@@ -47,6 +47,23 @@ describe('users', () => {
     expect((await api.request('GET', names, bob.session)).body).toEqual({ users: [{ id: ann.id, name: 'ann' }] });
     const signed = (await issueToken(admin)).body as { token: string };
     expect((await api.request('GET', names, signed)).status).toBe(403);
+  });
+
+  test('an address is listed as unverified only if it selects nobody', async () => {
+    const email = 'eve@example.com';
+    const profile = { issuer: userPolicy.issuer, name: 'Eve', groups: ['members'], email };
+    const options = api.users.newCall();
+    const owner = await api.users.record({ ...profile, subject: 'eve', verifiedAddress: email }, options);
+    await api.users.record({ ...profile, subject: 'eve', isEmailUnverified: true }, options);
+    const claimant = await api.users.record({ ...profile, subject: 'fin', isEmailUnverified: true }, options);
+
+    for (const path of ['/api/v1/users', '/api/v1/users:colleagues']) {
+      const { users } = (await api.request('GET', path, admin)).body as { users: User[] };
+      expect(users.filter((user) => user.emailUnverified).map(({ id }) => id)).toEqual([claimant.id]);
+    }
+    const body = { name: 'laptop', role: 'member', creatorId: `person:${email}` };
+    const key = await api.request('POST', '/api/v1/api-keys', { ...admin, body });
+    expect(key.body).toMatchObject({ creatorId: `user:${owner.id}` });
   });
 
   test.each(['disabling', 'deleting'])(

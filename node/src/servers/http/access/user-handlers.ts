@@ -59,12 +59,12 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
         throw new ServiceError('forbidden', 'only those who may transfer any link can list colleagues');
       const people = await colleaguesOf(stores, options);
       return {
-        users: people.map(({ id, name, creatorId, email, isEmailUnverified }) => ({
-          id,
-          name,
-          creatorId,
-          email,
-          emailUnverified: isEmailUnverified,
+        users: people.map((user) => ({
+          id: user.id,
+          name: user.name,
+          creatorId: user.creatorId,
+          email: user.email,
+          emailUnverified: stores.users.hasUnverifiedAddress(user) || undefined,
         })),
       };
     },

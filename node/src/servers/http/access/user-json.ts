@@ -35,7 +35,7 @@ export async function userJson(
     creatorId: user.creatorId,
     name: user.name,
     email: user.email,
-    emailUnverified: user.isEmailUnverified,
+    emailUnverified: users.hasUnverifiedAddress(user) || undefined,
     groups: user.groups,
     role: users.roleOf(user),
     disabled: user.disabled || user.isDeactivated,

@@ -37,8 +37,6 @@ export interface World {
   readonly owners: Record<string, string>;
   /** The human for whom each user was created. */
   readonly users: Record<string, string>;
-  /** The listed address of each user who was invited or verified at it. */
-  readonly confirmed: Record<string, string | undefined>;
   hasProviderAdmin?: boolean;
 }
 

@@ -28,7 +28,7 @@ export class Explorer {
   readonly cluster = new Cluster();
   readonly #empty: State = {
     lines: [],
-    world: { humans: [{ name: 'eve' }, { name: 'fin' }], credentials: [], owners: {}, users: {}, confirmed: {} },
+    world: { humans: [{ name: 'eve' }, { name: 'fin' }], credentials: [], owners: {}, users: {} },
     listed: [],
     restore: this.cluster.checkpoint(),
     violations: [],

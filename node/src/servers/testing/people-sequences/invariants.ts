@@ -15,7 +15,7 @@ export interface Step extends Turn, Outcome {
 
 /** Returns the violations, and updates the states of the credentials. */
 export async function checkInvariants(step: Step, listedAfter: readonly UserJson[]): Promise<readonly string[]> {
-  const { cluster, world, human, issued, verifiedAddress } = step;
+  const { cluster, world, human, issued } = step;
   const violations = [wrongRecipient(step), unnamedDuplicate(step, listedAfter)];
   if (issued !== undefined) {
     // A key that names no holder still has the access of the person whom the request named.
@@ -24,12 +24,7 @@ export async function checkInvariants(step: Step, listedAfter: readonly UserJson
     if (userId !== undefined) world.users[userId] ??= human.name;
     if (issued.kind === 'sign-in') human.accountUserId = issued.id;
   }
-  for (const user of listedAfter) {
-    const { id, email, invited } = user;
-    world.owners[creatorIdOf(user)] ??= id;
-    const isVerified = id === issued?.userId && email === verifiedAddress;
-    world.confirmed[id] = invited || isVerified || email === world.confirmed[id] ? email : undefined;
-  }
+  for (const user of listedAfter) world.owners[creatorIdOf(user)] ??= user.id;
   for (const credential of world.credentials) {
     const principal = await cluster.principalOf(credential.credentials);
     const isWithdrawn = withdraws(step, credential);
@@ -64,11 +59,7 @@ function wrongRecipient(step: Step): string | undefined {
   const { issued, world, human, listed, named, verifiedAddress } = step;
   if (issued === undefined) return undefined;
   if (issued.kind === 'key') {
-    // An address that was once verified stays confirmed, although the list shows it as unverified.
-    const confirmed = listed.filter(
-      ({ id, email }) => email === world.confirmed[id] && [email, `person:${email}`].includes(named),
-    );
-    const people = selectedBy(step).length > 0 ? selectedBy(step) : confirmed;
+    const people = selectedBy(step);
     const isRight = named === undefined || (people.length === 1 && [undefined, people[0]?.id].includes(issued.userId));
     return isRight ? undefined : 'PE-I1: the key was not issued for one listed person';
   }
