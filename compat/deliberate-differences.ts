@@ -289,6 +289,27 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     histories: [{ pattern: /^reads: \w+\(root creatorId \S+\) status: 200 → 422$/, example: 'deleteTeam' }],
   },
   {
+    step: 'Disabling a person also applies at their address after a change of provider',
+    histories: [
+      {
+        pattern: /^singleSignOn: /,
+        after: /(?:disable.*changeProvider|changeProvider.*disable).*; singleSignOn[^;]*$/,
+        diverges: true,
+        example: 'singleSignOn; disable; changeProvider; singleSignOn',
+      },
+    ],
+  },
+  {
+    step: 'An address that a sign-in or merge has confirmed is not listed as unverified',
+    histories: [
+      {
+        pattern: /\.emailUnverified: true → /,
+        after: /verified=false.*merge/,
+        example: 'invite; singleSignOn verified=false; merge',
+      },
+    ],
+  },
+  {
     step: 'Offboarding no longer follows addresses',
     histories: [
       // A first invitation also adopted the ID that exports of release 0.7 have.

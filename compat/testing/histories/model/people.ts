@@ -54,6 +54,11 @@ export function ownerIdOf({ id, listed }: Entry): string {
   return listed?.creatorId ?? `user:${id}`;
 }
 
+/** Accounts at different providers can have only their address in common. */
+function areUnrelated(a: Entry, b: Entry): boolean {
+  return a.provider !== undefined && b.provider !== undefined && a.listed?.email !== b.listed?.email;
+}
+
 export interface Credential extends Access, Caller {
   /**
    * A held key was created for a person. Until an upgrade, one for `user:ID` is an owner key instead. A service key is
@@ -176,12 +181,14 @@ export class People {
 
   /**
    * Returns what a withdrawal must cover: everything of a person that its notices do not name. The entry that the
-   * request itself named is always covered.
+   * request itself named is always covered, and one that has nothing in common with it is another person.
    */
   notNamedIn(notices: string, human: Human, target?: Entry): readonly Access[] {
     const isNamed = (one: Credential | undefined): boolean =>
       one !== undefined && ((one.id !== undefined && notices.includes(one.id)) || isNamed(one.parent));
-    const entries = human.entries.filter((entry) => entry === target || !notices.includes(entry.id));
+    const entries = human.entries.filter(
+      (entry) => entry === target || !(notices.includes(entry.id) || (target && areUnrelated(entry, target))),
+    );
     return [...entries, ...this.credentials.filter((one) => one.entry && entries.includes(one.entry) && !isNamed(one))];
   }
 

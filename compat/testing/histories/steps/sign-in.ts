@@ -107,9 +107,12 @@ function entryOfAccount(turn: Turn, human: Human, id: string, role: Role): Entry
     `${human.name} has signed in as ${found?.name ?? 'a new person'} instead of ${expected?.name ?? 'a new person'}`,
   );
   if (found !== undefined) return found;
+  const wasWithdrawn = human.entries.some(
+    (one) => one.isWithdrawn && (one === invited || one.listed?.email === human.address),
+  );
   const entry = human.addEntry(id, role);
   // An account whose address is reported as unverified may be anyone's, so offboarding cannot anticipate it.
-  entry.isWithdrawn = invited?.isWithdrawn === true && human.verified !== 'false';
+  entry.isWithdrawn = wasWithdrawn && human.verified !== 'false';
   entry.isBanned = isVerified && human.staysBanned;
   return entry;
 }

@@ -43,7 +43,9 @@ export async function signIn(
   if (hasRole && !isKnown) {
     // An address that is not verified continues nobody, but must not let a disabled person start again either.
     const entries = profile.isEmailUnverified === true ? [] : await listedAt(stores, [profile.email], options);
-    if (entries.some((one) => one.invited && one.disabled)) throw disabledAccount(undefined);
+    const withoutAccount = entries.filter((one) => one.invited !== undefined || users.isProviderGone(one));
+    if (withoutAccount.some((one) => one.disabled && !users.hasUnverifiedAddress(one)))
+      throw disabledAccount(undefined);
     await revokeLeftovers(stores, id, options);
     await vacateId(stores, id, options);
   }
