@@ -289,13 +289,19 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     histories: [{ pattern: /^reads: \w+\(root creatorId \S+\) status: 200 → 422$/, example: 'deleteTeam' }],
   },
   {
-    step: 'Disabling a person also applies at their address after a change of provider',
+    step: 'A new account at the address of a disabled or banned person',
     histories: [
       {
-        pattern: /^singleSignOn: /,
-        after: /(?:disable.*changeProvider|changeProvider.*disable).*; singleSignOn[^;]*$/,
+        pattern: /^singleSignOn: finishSignIn\(\w+\) status: 30\d → 403$/,
+        after: /disable.*changeProvider|changeProvider.*disable/,
         diverges: true,
         example: 'singleSignOn; disable; changeProvider; singleSignOn',
+      },
+      {
+        pattern: /^singleSignOn: (?:importLinks|listBans)\(/,
+        after: /banPerson/,
+        diverges: true,
+        example: 'singleSignOn; banPerson; changeProvider; singleSignOn',
       },
     ],
   },

@@ -107,13 +107,12 @@ function entryOfAccount(turn: Turn, human: Human, id: string, role: Role): Entry
     `${human.name} has signed in as ${found?.name ?? 'a new person'} instead of ${expected?.name ?? 'a new person'}`,
   );
   if (found !== undefined) return found;
-  const wasWithdrawn = human.entries.some(
-    (one) => one.isWithdrawn && (one === invited || one.listed?.email === human.address),
-  );
-  const entry = human.addEntry(id, role);
   // An account whose address is reported as unverified may be anyone's, so offboarding cannot anticipate it.
-  entry.isWithdrawn = wasWithdrawn && human.verified !== 'false';
-  entry.isBanned = isVerified && human.staysBanned;
+  const isTheirs = (one: Entry): boolean => one === invited || one.listed?.email === human.address;
+  const earlier = human.verified === 'false' ? [] : human.entries.filter(isTheirs);
+  const entry = human.addEntry(id, role);
+  entry.isWithdrawn = earlier.some(({ isWithdrawn }) => isWithdrawn);
+  entry.isBanned = earlier.some(({ isBanned }) => isBanned) || (isVerified && human.staysBanned);
   return entry;
 }
 

@@ -98,11 +98,16 @@ export async function vacateId(stores: DetachStores, id: string, options: WriteO
     if (key.isApplication === true && key.creatorId === `${userPrefix}${id}`) await giveOwnId(stores, key, options);
 }
 
-async function giveOwnId({ apiKeys, bans }: DetachStores, key: ApiKey, options: WriteOptions): Promise<ApiKey> {
+async function giveOwnId(stores: DetachStores, key: ApiKey, options: WriteOptions): Promise<ApiKey> {
   const creatorId = principalIdOf(key);
-  if (bannedValues(await bans.list(linearizable(options)), 'owner').includes(key.creatorId))
-    await bans.add({ kind: 'owner', value: creatorId }, options);
-  return apiKeys.reassign(key.id, { isApplication: true, creatorId }, options);
+  await copyBan(stores, key.creatorId, creatorId, options);
+  return stores.apiKeys.reassign(key.id, { isApplication: true, creatorId }, options);
+}
+
+/** Bans the creator ID `to` if `from` is banned. */
+export async function copyBan({ bans }: DetachStores, from: string, to: string, options: WriteOptions): Promise<void> {
+  if (bannedValues(await bans.list(linearizable(options)), 'owner').includes(from))
+    await bans.add({ kind: 'owner', value: to }, options);
 }
 
 function writesAs(creatorId: string): (user: StoredUser) => boolean {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns a profile from the identity provider into a user and a session.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userPrefix } from '@shortlink/common/people/user-ids.ts';
+import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { inheritReports, vacateId } from './held-keys.ts';
+import { copyBan, inheritReports, vacateId } from './held-keys.ts';
 import type { DetachStores } from './held-keys.ts';
 import { listedAt } from './people.ts';
 import type { NewSession } from './sessions.ts';
@@ -41,11 +41,7 @@ export async function signIn(
       isKnown ? name : undefined,
     );
   if (hasRole && !isKnown) {
-    // An address that is not verified continues nobody, but must not let a disabled person start again either.
-    const entries = profile.isEmailUnverified === true ? [] : await listedAt(stores, [profile.email], options);
-    const withoutAccount = entries.filter((one) => one.invited !== undefined || users.isProviderGone(one));
-    if (withoutAccount.some((one) => one.disabled && !users.hasUnverifiedAddress(one)))
-      throw disabledAccount(undefined);
+    await applyWithdrawals(stores, profile, name, options);
     await revokeLeftovers(stores, id, options);
     await vacateId(stores, id, options);
   }
@@ -62,6 +58,27 @@ export async function signIn(
   if (user === undefined || !hasRole) throw noRole(profile, user && name);
   if (role === 'admin') await users.dismissStandIns(options).catch(keepKnown);
   return { user, ...(await sessions.create({ id: name, token: '', role, method: 'oidc', userAgent }, options)) };
+}
+
+/**
+ * A person gets another account when the provider or its client is replaced, so a new account is disabled or banned if
+ * someone at its address is. An address that is reported as unverified may be anyone's, and has no such effect.
+ */
+async function applyWithdrawals(
+  stores: DetachStores,
+  { email, isEmailUnverified }: Profile,
+  creatorId: string,
+  options: WriteOptions,
+): Promise<void> {
+  const listed = isEmailUnverified === true ? [] : await listedAt(stores, [email], options);
+  const people = listed.filter((user) => !stores.users.hasUnverifiedAddress(user));
+  if (people.some(({ disabled }) => disabled))
+    throw new SignInError(
+      'denied',
+      'An earlier account with your address is disabled.',
+      'An administrator can enable it on the People screen, or delete it if it belonged to someone else.',
+    );
+  for (const user of people) await copyBan(stores, creatorIdOf(user), creatorId, options);
 }
 
 /**
@@ -87,7 +104,7 @@ async function invitedAt(stores: UserStores, profile: SignInProfile, options: Wr
   return people.find((user) => !hasOnlyKeys(user)) ?? people[0];
 }
 
-function disabledAccount(user: string | undefined): SignInError {
+function disabledAccount(user: string): SignInError {
   return new SignInError(
     'denied',
     'Your account is disabled.',

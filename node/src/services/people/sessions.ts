@@ -143,11 +143,10 @@ export class Sessions {
     return { id, parentId: value.parentId, expiresAtMs, isParent };
   }
 
-  /** Lists each parent's sessions, newest first. A merged user has sessions under several IDs. @throws ServiceError */
+  /** Lists these parents' sessions, newest first. A merged user has sessions under several IDs. @throws ServiceError */
   async list(parentIds: readonly string[], options: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
     const nowMs = this.#dependencies.clock.nowMs();
-    const lists = await Promise.all(parentIds.map(async (parentId) => this.#stored(parentId, options)));
-    return lists.flat().filter(({ expiresAtMs = 0 }) => expiresAtMs > nowMs);
+    return (await this.#stored(parentIds, options)).filter(({ expiresAtMs = 0 }) => expiresAtMs > nowMs);
   }
 
   /** A session that began under a clock far ahead would outlast its lifetime by as much. */
@@ -156,10 +155,13 @@ export class Sessions {
   }
 
   /** Includes expired sessions, which become valid again if the clock is set back. */
-  async #stored(parentId: string, options: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
-    const records = await allRecords(this.#store, options, idRangeOf(this.#dependencies, parentId));
-    return records
-      .filter(({ value }) => value.parentId === parentId)
+  async #stored(parentIds: readonly string[], options: WriteOptions): Promise<readonly StoredRecord<SessionRecord>[]> {
+    const lists = parentIds.map(async (parentId) => {
+      const records = await allRecords(this.#store, options, idRangeOf(this.#dependencies, parentId));
+      return records.filter(({ value }) => value.parentId === parentId);
+    });
+    return (await Promise.all(lists))
+      .flat()
       .toSorted((a, b) => (b.value.createdAtMs ?? 0) - (a.value.createdAtMs ?? 0) || b.revision - a.revision);
   }
 
@@ -168,7 +170,7 @@ export class Sessions {
     const nowMs = this.#dependencies.clock.nowMs();
     const isInvalid = ({ value, expiresAtMs = 0 }: StoredRecord<SessionRecord>): boolean =>
       expiresAtMs <= nowMs || this.#isMisdated(value);
-    const stored = await this.#stored(parentId, options);
+    const stored = await this.#stored([parentId], options);
     const excess = stored.toSorted((a, b) => Number(isInvalid(a)) - Number(isInvalid(b))).slice(count);
     await Promise.all(excess.map(async ({ id }) => this.revoke(id, options)));
   }

@@ -3,6 +3,7 @@ import type { CreatedPersonalKey, User } from '@shortlink/client/api.gen.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { maxPersonalKeys } from '../../../services/people/api-keys.ts';
+import { signIn } from '../../../services/people/provider-sign-in.ts';
 import { freshMs } from '../../../services/people/record-cache.ts';
 import { maxSessionsPerParent } from '../../../services/people/sessions.ts';
 import { Teams } from '../../../services/people/teams.ts';
@@ -64,6 +65,29 @@ describe('users', () => {
     const body = { name: 'laptop', role: 'member', creatorId: `person:${email}` };
     const key = await api.request('POST', '/api/v1/api-keys', { ...admin, body });
     expect(key.body).toMatchObject({ creatorId: `user:${owner.id}` });
+  });
+
+  test.for([
+    ['enabled', 'PATCH', { disabled: false }],
+    ['deleted', 'DELETE', undefined],
+  ] as const)(
+    'a new account at the address of a disabled user is denied until they are %s',
+    async ([, method, body]) => {
+      const profile = { issuer: userPolicy.issuer, subject: 'new', name: 'Ann', groups: ['members'] };
+      const signInAgain = async () => signIn(api, { ...profile, email: 'Ann@example.com' }, 5000);
+      const path = `/api/v1/users/${ann.id}`;
+      await api.request('PATCH', path, { ...admin, body: { disabled: true } });
+      await expect(signInAgain()).rejects.toThrow('An earlier account with your address is disabled');
+      await api.request(method, path, { ...admin, body });
+      expect((await signInAgain()).user).toMatchObject({ subject: 'new', disabled: false });
+    },
+  );
+
+  test('disabling someone who has only claimed an address does not lock out its owner', async () => {
+    const profile = { issuer: userPolicy.issuer, name: 'Eve', groups: ['members'], email: 'eve@example.com' };
+    const claimant = await signIn(api, { ...profile, subject: 'fin', isEmailUnverified: true }, 5000);
+    await api.users.setDisabled(claimant.user.id, true, api.users.newCall());
+    expect((await signIn(api, { ...profile, subject: 'eve' }, 5000)).user).toMatchObject({ disabled: false });
   });
 
   test.each(['disabling', 'deleting'])(
