@@ -309,7 +309,7 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     step: 'An address that a sign-in or merge has confirmed is not listed as unverified',
     histories: [
       {
-        pattern: /\.emailUnverified: true → /,
+        pattern: /\bemailUnverified: true → undefined$/,
         after: /verified=false.*merge/,
         example: 'invite; singleSignOn verified=false; merge',
       },
