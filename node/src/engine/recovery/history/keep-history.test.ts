@@ -8,11 +8,13 @@ import { metaShardId } from '@shortlink/common/ids.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { noFaults } from '../../../../sim/object-store/object-faults.ts';
 import type { ObjectFaults } from '../../../../sim/object-store/object-faults.ts';
+import { referencedNames } from '../../../core/lifecycle/object-status.ts';
 import { createLink, deleteLink, kvDelete, kvPut } from '../../../core/statemachine/testing/commands.ts';
 import type { AdminRequest } from '../../../ports/admin.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { servicesOver, userPolicy } from '../../../servers/testing/api-fixture.ts';
 import { signIn } from '../../../services/people/provider-sign-in.ts';
+import { readLifecycleNow } from '../../cold/base/read-lifecycle-now.ts';
 import { getDocument, putDocument } from '../../cold/object-store/documents.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
@@ -310,6 +312,33 @@ describe('keeping the running history', () => {
     files.set(name, bytes);
     expect(await keep(original)).toMatchObject({ uploadedChunks: 1, lostChunks: 0 });
     expect(await restoredValues(bucket)).toEqual(['shared']);
+  });
+
+  it.for(['retire', 'replace'])('loses nothing with an object that is gone before its %s command', async (step) => {
+    const merges = { maxCandidates: 2, targetBytes: 1e9 };
+    const options = withBackupStore({ nodes: 1, sealAfterBytes: 1000, merges });
+    const original = await ChunkCluster.start(options);
+    const records = async () => (await original.atRest(readLifecycleNow(nodeOf(original).context, 1))).records;
+    original.isHeld = ({ type }) => type === step;
+    const values = ['a', 'b', 'c'];
+    for (const [place, value] of values.entries()) {
+      await putKey(original, place, value.padEnd(2000));
+      await runFor(original);
+    }
+    const other = await snapshotOf(original, options)();
+    await putKey(other, 3, 'other');
+    await runFor(other);
+    await runFor(original);
+    const { merge, generations } = await records();
+    const { name } = defined(step === 'retire' ? generations[0]?.object : merge?.result?.outputs[0]?.object, 'object');
+    original.bucket.delete(name);
+    nodeOf(original).files.files.delete(name);
+
+    expect(await keep(original)).toMatchObject({ state: 'kept', lostChunks: 0 });
+    original.isHeld = () => false;
+    await runFor(original);
+    expect([...referencedNames(await records())].filter((one) => !original.bucket.get(one))).toEqual([]);
+    expect(await restoredValues(original.bucket)).toEqual(values);
   });
 
   it('reports an unknown outcome if the meta group fails after objects were deleted (A-I8)', async () => {

@@ -7,13 +7,15 @@ import type { ClusterId } from '@shortlink/common/ids.ts';
 import { historyName, supersededName } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import { liveShards } from '../../../core/cluster/cluster-map.ts';
+import { referencedObjects } from '../../../core/lifecycle/object-status.ts';
 import { heldObjects } from '../../../core/lifecycle/plan-holdings.ts';
-import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
+import type { HeldObject, ShardRecords } from '../../../core/lifecycle/plan-holdings.ts';
 import type { KeptHistory } from '../../../ports/backups.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { readLifecycleNow } from '../../cold/base/read-lifecycle-now.ts';
 import { readMapNow } from '../../cold/base/read-map-now.ts';
 import { copySource } from '../../cold/copies/nearest-source.ts';
+import { repairObject } from '../../cold/maintenance/repair-object.ts';
 import { uploadObject } from '../../cold/object-store/copy-object.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import type { StoredHistory } from '../../cold/object-store/history-guard.ts';
@@ -31,13 +33,14 @@ export async function keepHistory(context: ChunkContext, acceptsLoss: boolean): 
   const map = await readMapNow(context);
   const { clusterId } = map;
   // These reads also prove that every shard has a quorum, so the remains of a lost cluster cannot be kept.
-  const chunks: HeldObject[] = [];
-  for (const { id } of liveShards(map)) chunks.push(...heldObjects((await readLifecycleNow(context, id)).records));
+  const shards: ShardRecords[] = [];
+  for (const { id } of liveShards(map))
+    shards.push({ shard: id, records: (await readLifecycleNow(context, id)).records });
   const successor = await lastSuccessor(context, clusterId);
   const stored = await history.list(clusterId);
   const shared = await lastSharedToken(context, clusterId, stored);
   if (successor === undefined && shared === undefined) return { state: 'unchanged' };
-  const uploads = await uploadMissing(context, chunks);
+  const uploads = await uploadMissing(context, shards);
   if (uploads.lostChunks > 0 && !acceptsLoss) throw lostChunksError(uploads.lostChunks);
   const { timeline } = stored;
   const header = { version: documentVersion, clusterId } as const;
@@ -55,7 +58,7 @@ export async function keepHistory(context: ChunkContext, acceptsLoss: boolean): 
     await history.overtake(clusterId);
   }
   // The other cluster may have deleted more chunks until it was paused.
-  const { uploadedChunks, lostChunks } = await uploadMissing(context, chunks);
+  const { uploadedChunks, lostChunks } = await uploadMissing(context, shards);
   await putDocument(context, historyName(clusterId, 'timeline', timeline + 1), { ...header, kind: 'timeline' });
   if (successor !== undefined) await objects.delete(supersededName(clusterId), { timeoutMs });
   if (!(await history.isOwn(clusterId)))
@@ -94,15 +97,27 @@ async function lastSharedToken(
 /** Uploads the chunks that the other history has merged and deleted, from the nodes' copies. */
 async function uploadMissing(
   context: ChunkContext,
-  chunks: readonly HeldObject[],
+  shards: readonly ShardRecords[],
 ): Promise<{ readonly uploadedChunks: number; readonly lostChunks: number }> {
   const counts = { uploadedChunks: 0, lostChunks: 0 };
-  for (const chunk of chunks) {
-    if ((await context.objects.head(chunk.object.name, { timeoutMs })) !== undefined) continue;
-    if (await uploadCopy(context, chunk)) counts.uploadedChunks++;
-    else counts.lostChunks++;
-  }
+  for (const shard of shards)
+    for (const held of heldObjects(shard.records)) {
+      const { name } = held.object;
+      if ((await context.objects.head(name, { timeoutMs })) !== undefined) continue;
+      if (await uploadCopy(context, held)) counts.uploadedChunks++;
+      else if (!(await abandonUnfinished(context, shard, name))) counts.lostChunks++;
+    }
   return counts;
+}
+
+/** The object of a generation or a merge can be written again from its rows or inputs. Returns false for a chunk. */
+async function abandonUnfinished(
+  context: ChunkContext,
+  { shard, records }: ShardRecords,
+  name: string,
+): Promise<boolean> {
+  const unfinished = referencedObjects(records).find(({ kind, object }) => kind !== 'chunk' && object.name === name);
+  return unfinished !== undefined && (await repairObject(context, shard, unfinished)) === 'repaired';
 }
 
 async function uploadCopy(context: ChunkContext, { object, holders }: HeldObject): Promise<boolean> {
