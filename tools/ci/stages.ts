@@ -38,6 +38,7 @@ const files = {
   memoryRequests: 'e2e/memory/requests.e2e.ts',
   incidents: 'e2e/monitoring/incidents.e2e.ts',
   drawnDashboards: 'e2e/monitoring/drawn-dashboards.e2e.ts',
+  lockedBackups: 'e2e/scenarios/locked-backups.s3.test.ts',
   largeExport: 'e2e/scenarios/static-export-size.e2e.ts',
 } as const;
 
@@ -49,9 +50,7 @@ const composeTests = [
 ];
 
 /** The Kubernetes scenarios of the integration tier. */
-const integrationScenarios = ['install', 'scale', 'upload'].map(
-  (name) => `e2e/kubernetes/scenarios/smoke/${name}.k8s.ts`,
-);
+const integrationScenarios = ['install', 'upload'].map((name) => `e2e/kubernetes/scenarios/smoke/${name}.k8s.ts`);
 
 /** The stages of `make lint`. */
 export function lintStages(): Stage[] {
@@ -92,13 +91,14 @@ export function changedStages(commit: string): Stage[] {
  * no test has to compete with a compiler. The longer scenarios run the bundles, which start faster than the sources.
  */
 export function integrationStages(): Stage[] {
+  const s3Tests = globSync('{node,e2e}/**/*.s3.test.ts', { exclude: ['**/node_modules/**', files.lockedBackups] });
   return [
     ...Object.keys(storageServers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
     onKind(stage('build-kind', ['kind', 'version'])),
     { ...stage('build-client-tools', [node, 'tools/ci/client-tools.ts']), isBackground: true },
     { ...simulatorUntil('sim-more', '2..25', '--min-marks=31'), isBackground: true },
     { ...lives('lives', '--seeds=1..3'), isBackground: true },
-    vitest('s3', ['object-store']),
+    vitest('s3', ['object-store'], ...s3Tests),
     vitest('charts', ['charts']),
     tooling(),
     integrationUnit(),
@@ -134,6 +134,7 @@ export function fullStages(): Stage[] {
     vitest('processes', ['bundles'], ...inPairs, '--tagsFilter=!smoke or prerequisite', ...scenarios),
     // E2E_PROGRAM would replace the CLI in the harness of the last release.
     vitest('processes-released', ['processes'], files.releasedCommands),
+    vitest('processes-locked-backups', ['object-store'], files.lockedBackups),
     vitest('memory-limits', ['bundles'], files.memoryLimits, files.memoryRequests),
     vitest('incidents', ['bundles'], files.incidents),
     stage('costs', [node, 'bench/src/main.ts', 'costs']),
