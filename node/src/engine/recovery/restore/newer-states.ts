@@ -3,7 +3,8 @@
 // replaced it. States of different histories cannot be ordered, so the last state of every history counts.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
+import { entryOf, isInHistory, rebuiltOf } from '../../../core/backup/backup-heads.ts';
+import type { BackupEntry } from '../../../core/backup/backup-heads.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
@@ -133,9 +134,12 @@ export class NewerStates {
         return { ...shard.info, sources, hasGaps };
       });
     };
-    const asOfMs = Math.max(0, ...candidate.shards.map(({ checkpoint }) => checkpoint?.takenAtMs ?? 0));
-    return { map, asOfMs, hasLaterRows, isDamaged: problems.length > 0, rowsBeside };
+    return { map, asOfMs: lastCheckpointMs(candidate), hasLaterRows, isDamaged: problems.length > 0, rowsBeside };
   }
+}
+
+export function lastCheckpointMs({ shards }: Pick<StoredCluster, 'shards'>): number {
+  return Math.max(0, ...shards.map(({ checkpoint }) => checkpoint?.takenAtMs ?? 0));
 }
 
 /**
@@ -163,20 +167,30 @@ async function successorOf({ objects, codec }: BackupStore, clusterId: ClusterId
   return unlessUnreadable(async () => supersededBy(objects, clusterId, (bytes) => codec.sha256Of(bytes)));
 }
 
-/** Omits a cluster's last backup if one of the `intact` states continues it. */
+/**
+ * Omits a cluster's last backup if one of the `intact` states continues it, or if keep-history has discarded it. No
+ * cluster verifies a discarded backup, so a restore must not depend on it.
+ */
 async function* inBackupStore(plan: RestorePlan, intact: readonly Candidate[]): AsyncGenerator<Candidate> {
   const { context, stored, named } = plan;
   const backups = backupStoreOf(plan);
   if (backups === undefined) return;
   const clusters = new Set<ClusterId>();
-  for await (const { manifest } of backupsIn(backups, rejectionOrThrow))
-    if (!(manifest instanceof Error) && continues(manifest.map, stored.map)) clusters.add(manifest.clusterId);
+  const entries: BackupEntry[] = [];
+  for await (const { manifest } of backupsIn(backups, rejectionOrThrow)) {
+    if (manifest instanceof Error) continue;
+    entries.push(entryOf(manifest));
+    if (continues(manifest.map, stored.map)) clusters.add(manifest.clusterId);
+  }
+  const isDiscarded = (head: BackupEntry): boolean =>
+    head.clusterId !== stored.map.clusterId &&
+    entries.some((one) => one.clusterId !== head.clusterId && isInHistory(one, head));
   for (const clusterId of clusters) {
     const heads = await readHeads(backups, clusterId);
     if (heads instanceof Error) throw heads;
     const later = intact.filter(({ map }) => map.clusterId === clusterId);
     const known = named === undefined && clusterId === stored.map.clusterId ? [stored, ...later] : later;
-    for (const head of heads.filter(({ name }) => name !== named?.name)) {
+    for (const head of heads.filter((one) => one.name !== named?.name && !isDiscarded(entryOf(one)))) {
       if (heads.length === 1 && known.some((state) => !hasLaterWrites(head, state))) continue;
       const store = withSpares(plan, backups, named === undefined ? context.from : context.to, clusterId);
       yield { map: head.map, shards: shardsOfBackup(head), problems: [], store, hasLaterRows: true };

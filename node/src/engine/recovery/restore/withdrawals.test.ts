@@ -25,6 +25,7 @@ const dayMs = 86_400_000;
 const url = 'https://example.com/';
 const purgedUrl = 'https://example.com/personal-data';
 const passwordHash = 'hash';
+const backupPolicy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: dayMs };
 
 /** A cluster with its services, whose calls run while the cluster does. */
 async function start(options: Partial<ChunkClusterOptions> = {}) {
@@ -33,7 +34,7 @@ async function start(options: Partial<ChunkClusterOptions> = {}) {
     config: { maxHotBytes: 2 ** 30, eventsKeepMs: 90 * dayMs, historyMs: 30 * dayMs },
     sealAfterBytes: 2 ** 30,
     work: { window: { lengthMs: dayMs, graceMs: 0, sweepEveryMs: dayMs } },
-    backups: { bucket: backups, policy: { intervalMs: 0, verifyIntervalMs: 0, keepMs: dayMs } },
+    backups: { bucket: backups, policy: backupPolicy },
     ...options,
   });
   const { chunks } = cluster;
@@ -88,10 +89,16 @@ function contextOf({ cluster }: Started, from: MemoryBucket, to: MemoryBucket, s
 let seed = 100;
 
 /** Restores into the object store `to`, and starts the result. */
-async function restore(old: Started, from: MemoryBucket, to: MemoryBucket, options: Partial<RebuildOptions>) {
+async function restore(
+  old: Started,
+  from: MemoryBucket,
+  to: MemoryBucket,
+  options: Partial<RebuildOptions>,
+  settings: Partial<ChunkClusterOptions> = {},
+) {
   const context = contextOf(old, from, to, ++seed);
   const { report, platters } = await rebuildInMemory(context, 1, { historyMs: 30 * dayMs, ...options });
-  const restored = await start({ bucket: to, platters, seed });
+  const restored = await start({ bucket: to, platters, seed, ...settings });
   restored.cluster.chunks.cluster.nowMs = old.cluster.chunks.cluster.nowMs;
   return { ...restored, report };
 }
@@ -285,6 +292,61 @@ it('only the last state of a history counts, so a block that was lifted again do
   await old.settle();
   const { report } = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
   expect(report.withdrawn?.lists).toEqual({});
+});
+
+/** A rehearsal revokes a key, and leaves a backup in the store of production. */
+async function rehearsed() {
+  const old = await start();
+  const key = await old.newKey('key');
+  await old.signIn('leaves');
+  await old.backUp('first');
+  const backups = { bucket: old.backups, policy: backupPolicy };
+  const rehearsal = await restore(old, old.backups, new MemoryBucket(), { backup: 'first', exact: true }, { backups });
+  await rehearsal.run(rehearsal.apiKeys.revoke(key, timeout));
+  await rehearsal.backUp('rehearsal');
+  const keep = async (kept: Started): Promise<void> => {
+    const count = namesIn(old.backups, 'backups/').length;
+    await kept.settle(60_000);
+    await during(kept.cluster.chunks, kept.cluster.node.backups.keepHistory({ skipDamaged: false }, timeout));
+    await kept.cluster.chunks.until('the backup', () => namesIn(old.backups, 'backups/').length > count);
+  };
+  return { old, key, rehearsal, keep };
+}
+
+it.each([
+  { backup: 'latest', isLost: false },
+  { backup: 'latest', isLost: true },
+  { backup: undefined, isLost: true },
+])('a discarded rehearsal is not a newer state (backup: $backup, lost: $isLost)', async ({ backup, isLost }) => {
+  const { old, rehearsal, keep } = await rehearsed();
+  const { backups } = old;
+  await keep(old);
+  if (isLost) for (const name of namesIn(backups, `${rehearsal.report.clusterId}/`)) backups.delete(name);
+  const objects = copyOf(old.cluster.chunks.bucket);
+  const context = contextOf(old, backup === undefined ? objects : backups, new MemoryBucket());
+  const backupStore = rebuildContext(backups, 0).from;
+  const { report } = await rebuildInMemory({ ...context, backups: backupStore }, 1, { backup, copy: true });
+  expect(report.withdrawn).toEqual({ lists: { sessions: { count: 1, items: expect.any(Array) } } });
+});
+
+it('a rehearsal that ended before the restored state cannot show which sessions are still valid', async () => {
+  const { old, key } = await rehearsed();
+  await old.settle(60_000);
+  await old.create('later');
+  await old.backUp('second');
+  const restored = await restore(old, old.backups, new MemoryBucket(), { backup: 'second' });
+  expect([restored.report.withdrawn?.comparedUntilMs, await restored.sessionCount('leaves')]).toEqual([undefined, 0]);
+  expect((await restored.key(key))?.revokedAtMs).toBeDefined();
+});
+
+it('a cluster’s own later backup counts, even if another cluster was kept instead', async () => {
+  const { old, key, rehearsal, keep } = await rehearsed();
+  await old.create('later');
+  await old.backUp('second');
+  await keep(rehearsal);
+  const restored = await restore(old, old.backups, new MemoryBucket(), { backup: 'first' });
+  expect((await restored.key(key))?.revokedAtMs).toBeDefined();
+  await expect(restored.create('later')).rejects.toMatchObject({ kind: 'conflict' });
 });
 
 it('the migration does not undo the demotion of someone whom the backup knows only from a key', async () => {
