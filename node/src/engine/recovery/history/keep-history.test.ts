@@ -41,6 +41,12 @@ async function admin(chunks: ChunkCluster, request: AdminRequest): Promise<void>
   await chunks.atRest(nodeOf(chunks).context.shards.admin(request, noDeadline));
 }
 
+/** Passes the finding to the engine, as the chunk thread does. */
+function reportSupersession(chunks: ChunkCluster): void {
+  const { engine, context } = nodeOf(chunks);
+  engine.member.problems.report('chunk', problemIf('Superseded', context.supersession.message));
+}
+
 /** Starts a cluster with the value `shared`, and lets a copy of it store the value `other`. */
 async function fork(settings: ChunkClusterOptions, length = 0) {
   const options = withBackupStore(settings);
@@ -239,12 +245,12 @@ it('an interrupted command does not replace the saved history with what remains 
 
 it('a superseded cluster rejects writes, but serves reads and can be kept', async () => {
   const chunks = await ChunkCluster.start(withBackupStore({ nodes: 1 }));
-  const { engine, context } = nodeOf(chunks);
+  const { context } = nodeOf(chunks);
   await putKey(chunks, 0, 'before');
   await runFor(chunks);
   await restoreInto(chunks.bucket, chunks.cluster.nowMs, { takeOver: true });
   await runFor(chunks);
-  engine.member.problems.report('chunk', problemIf('Superseded', context.supersession.message));
+  reportSupersession(chunks);
   for (const command of [kvPut('a', 'b'), kvDelete('a'), createLink('a'), deleteLink('a')])
     await expect(chunks.atRest(context.shards.write(1, [command], noDeadline))).rejects.toThrow('was superseded');
   const command = { type: 'putDomain', domain: { name: 'a.example', aliases: [] } } as const;
@@ -252,7 +258,7 @@ it('a superseded cluster rejects writes, but serves reads and can be kept', asyn
   expect(response).toMatchObject({ type: 'unavailable', message: expect.stringContaining('was superseded') });
   expect((await keysOf(chunks))[0]).toBe('before');
   expect(await keep(chunks)).toMatchObject({ state: 'kept', backup: expect.any(String) });
-  engine.member.problems.report('chunk', problemIf('Superseded', context.supersession.message));
+  reportSupersession(chunks);
   await putKey(chunks, 1, 'after');
 });
 
@@ -314,7 +320,12 @@ describe('keeping the running history', () => {
     expect(await restoredValues(bucket)).toEqual(['shared']);
   });
 
-  it.for(['retire', 'replace'])('loses nothing with an object that is gone before its %s command', async (step) => {
+  it.for([
+    { step: 'retire', rival: 'clone' },
+    { step: 'replace', rival: 'clone' },
+    { step: 'retire', rival: 'restore' },
+    { step: 'replace', rival: 'restore' },
+  ])('loses nothing after a $rival if an object is gone before its $step command', async ({ step, rival }) => {
     const merges = { maxCandidates: 2, targetBytes: 1e9 };
     const options = withBackupStore({ nodes: 1, sealAfterBytes: 1000, merges });
     const original = await ChunkCluster.start(options);
@@ -325,10 +336,13 @@ describe('keeping the running history', () => {
       await putKey(original, place, value.padEnd(2000));
       await runFor(original);
     }
-    const other = await snapshotOf(original, options)();
-    await putKey(other, 3, 'other');
-    await runFor(other);
+    if (rival === 'clone') {
+      const other = await snapshotOf(original, options)();
+      await putKey(other, 3, 'other');
+      await runFor(other);
+    } else await restoreInto(original.bucket, original.cluster.nowMs, { takeOver: true });
     await runFor(original);
+    reportSupersession(original);
     const { merge, generations } = await records();
     const { name } = defined(step === 'retire' ? generations[0]?.object : merge?.result?.outputs[0]?.object, 'object');
     original.bucket.delete(name);
