@@ -5,8 +5,6 @@ import { parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { userPrefix } from '@shortlink/common/people/user-ids.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import type { BanService } from '../links/bans/bans.ts';
-import { bannedValues } from '../links/write/restrictions.ts';
-import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { apiKeyPrefix, isUnrevoked, principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
@@ -100,14 +98,8 @@ export async function vacateId(stores: DetachStores, id: string, options: WriteO
 
 async function giveOwnId(stores: DetachStores, key: ApiKey, options: WriteOptions): Promise<ApiKey> {
   const creatorId = principalIdOf(key);
-  await copyBan(stores, key.creatorId, creatorId, options);
+  await stores.bans.extendToOwner([key.creatorId], creatorId, options);
   return stores.apiKeys.reassign(key.id, { isApplication: true, creatorId }, options);
-}
-
-/** Bans the creator ID `to` if `from` is banned. */
-export async function copyBan({ bans }: DetachStores, from: string, to: string, options: WriteOptions): Promise<void> {
-  if (bannedValues(await bans.list(linearizable(options)), 'owner').includes(from))
-    await bans.add({ kind: 'owner', value: to }, options);
 }
 
 function writesAs(creatorId: string): (user: StoredUser) => boolean {

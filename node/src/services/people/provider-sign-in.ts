@@ -4,7 +4,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import { copyBan, inheritReports, vacateId } from './held-keys.ts';
+import { inheritReports, vacateId } from './held-keys.ts';
 import type { DetachStores } from './held-keys.ts';
 import { listedAt } from './people.ts';
 import type { NewSession } from './sessions.ts';
@@ -78,7 +78,7 @@ async function applyWithdrawals(
       'An earlier account with your address is disabled.',
       'An administrator can enable it on the People screen, or delete it if it belonged to someone else.',
     );
-  for (const user of people) await copyBan(stores, creatorIdOf(user), creatorId, options);
+  if (people.length > 0) await stores.bans.extendToOwner(people.map(creatorIdOf), creatorId, options);
 }
 
 /**

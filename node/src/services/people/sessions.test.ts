@@ -42,3 +42,13 @@ it('a session that was revoked while it looked expired stays revoked when the cl
   shards.nowMs -= yearMs;
   expect(await Promise.all(tokens.map(isValid))).toEqual([false, false, true]);
 });
+
+it('the sessions of several IDs are listed newest first', async () => {
+  const { shards, node, signIn } = start();
+  for (const id of ['current', 'former', 'current', 'former']) {
+    await signIn(id);
+    shards.nowMs += 1000;
+  }
+  const sessions = await node().list(['current', 'former'], options);
+  expect(sessions.map(({ value }) => value.parentId)).toEqual(['former', 'current', 'former', 'current']);
+});

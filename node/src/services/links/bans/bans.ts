@@ -11,6 +11,7 @@ import { canonicalPattern } from '../fields/host-lists.ts';
 import { normalizeHost } from '../fields/link-codes.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import type { CreateContext } from '../write/new-links.ts';
+import { bannedValues } from '../write/restrictions.ts';
 import { blockMatching } from './block-matching.ts';
 import type { Scan, ScanPage } from './block-matching.ts';
 import { hostMatcher } from './domain-destinations.ts';
@@ -21,6 +22,8 @@ export interface BanService {
   /** Returns the ban in its stored form. */
   add(ban: Ban, options: WriteOptions): Promise<Ban>;
   remove(ban: Ban, options: WriteOptions): Promise<void>;
+  /** Bans the creator ID `heir` if one of `owners` is banned. */
+  extendToOwner(owners: readonly string[], heir: string, options: WriteOptions): Promise<void>;
   /** Blocks or unblocks the next links that have this owner, or a destination on this host. */
   blockMatching(scan: Scan, options: WriteOptions): Promise<ScanPage>;
   /** Returns the names of the domains whose `rootUrl` or `notFoundUrl` is on this host. */
@@ -46,6 +49,10 @@ export function newBanService(context: CreateContext): BanService {
       if (!(await list(options)).some(({ kind, value }) => kind === ban.kind && value === ban.value))
         throw new ServiceError('notFound', `the ${ban.kind} ${ban.value} is not banned`);
       await set(ban, false, options);
+    },
+    extendToOwner: async (owners, heir, options) => {
+      if (bannedValues(await list(options), 'owner').some((owner) => owners.includes(owner)))
+        await set(checkBan({ kind: 'owner', value: heir }), true, options);
     },
     blockMatching: async (scan, options) => blockMatching(context, { ...scan, ...checkBan(scan) }, options),
     matchingDomains: (ban) => {
