@@ -168,7 +168,7 @@ describe('people', () => {
     const { user } = await signIn(api, profile, Infinity);
     await api.apiKeys.create({ ...key, userId: user.id }, options);
     await enableUser(api, user, options);
-    expect(await api.apiKeys.listPersonal(user.id, options)).toHaveLength(1);
+    expect(await api.apiKeys.listPersonal(user, options)).toHaveLength(1);
   });
 
   test('a sign-in does not change a disabled user', async () => {

@@ -16,7 +16,8 @@ import { clientKey } from '../shared/idempotency-keys.ts';
 import { ifAvailable } from '../shared/if-available.ts';
 import { derivedUserId, hashOf, idRangeOf, newChildId, newId, newToken } from '../shared/secrets.ts';
 import { RecordCache } from './record-cache.ts';
-import { addressIn, union } from './user-record.ts';
+import { addressIn, idsOf, union } from './user-record.ts';
+import type { StoredUser } from './user-record.ts';
 
 /** The principal ID of an API key is this prefix followed by the key's ID. */
 export const apiKeyPrefix = 'key:';
@@ -136,11 +137,12 @@ export class ApiKeys {
 
   /** The keys are counted after the write, so that concurrent requests cannot exceed the limit. */
   async createPersonal(
-    request: Pick<NewApiKey, 'name' | 'creatorId' | 'expiresAtMs'> & { readonly userId: string },
+    user: Pick<StoredUser, 'id' | 'formerIds'>,
+    request: Pick<NewApiKey, 'name' | 'creatorId' | 'expiresAtMs'>,
     options: MutationOptions,
   ): ReturnType<ApiKeys['create']> {
-    const created = await this.create({ ...request, role: 'custom' }, options);
-    if ((await this.listPersonal(request.userId, options)).length <= maxPersonalKeys) return created;
+    const created = await this.create({ ...request, userId: user.id, role: 'custom' }, options);
+    if ((await this.listPersonal(user, options)).length <= maxPersonalKeys) return created;
     await this.delete(created.key.id, options);
     throw new ServiceError('preconditionFailed', `you already have ${maxPersonalKeys} personal keys; revoke one first`);
   }
@@ -152,8 +154,9 @@ export class ApiKeys {
   }
 
   /** Lists the keys of a user, except revoked ones. */
-  async listPersonal(userId: string, options: WriteOptions): Promise<readonly ApiKey[]> {
-    return (await this.listAll(options, userId)).filter((key) => key.userId === userId && isUnrevoked(key));
+  async listPersonal(user: Pick<StoredUser, 'id' | 'formerIds'>, options: WriteOptions): Promise<readonly ApiKey[]> {
+    const lists = idsOf(user).map(async (id) => (await this.listAll(options, id)).filter((key) => key.userId === id));
+    return (await Promise.all(lists)).flat().filter(isUnrevoked);
   }
 
   /** Lists all keys that belong to no user, whatever their status. */

@@ -13,7 +13,7 @@ import { inheritReports } from './held-keys.ts';
 import { holdingsOf, moveHoldings, moveLink } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { checkJoin, joined, joinUsers, leadOf, signedOutOf } from './join-users.ts';
-import { deletedIdsAt, describePerson, personalKeysOf, requirePerson } from './people.ts';
+import { deletedIdsAt, describePerson, requirePerson } from './people.ts';
 import { addressIn, formerIdsMax, idsOf, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
@@ -54,7 +54,7 @@ export async function mergePeople(
   if (formerIds.length > formerIdsMax)
     throw new ServiceError('preconditionFailed', `a person can have at most ${formerIdsMax} former creator IDs`);
   const holdings = await holdingsOf(services, formerIds, options, idsOf(result));
-  const personalKeys = source === undefined ? [] : await personalKeysOf(services, source, options);
+  const personalKeys = source === undefined ? [] : await services.apiKeys.listPersonal(source, options);
   const summary = {
     holdings: { ...holdings, keys: [...holdings.keys, ...personalKeys] },
     warnings: [

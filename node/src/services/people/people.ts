@@ -4,10 +4,9 @@
 import { userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
-import type { ApiKey } from './api-keys.ts';
 import { isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
-import { addressIn, idsOf, union } from './user-record.ts';
+import { addressIn, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
@@ -35,14 +34,6 @@ export async function listedAt(
 /** Returns everyone who has access now. */
 export async function colleaguesOf({ users }: PeopleStores, options: WriteOptions): Promise<readonly User[]> {
   return (await users.allWithTombstones(options)).filter((user) => isEnabled(user) && users.roleOf(user) !== undefined);
-}
-
-export async function personalKeysOf(
-  { apiKeys }: PeopleStores,
-  user: Pick<User, 'id' | 'formerIds'>,
-  options: WriteOptions,
-): Promise<readonly ApiKey[]> {
-  return (await Promise.all(idsOf(user).map(async (id) => apiKeys.listPersonal(id, options)))).flat();
 }
 
 /**

@@ -12,7 +12,7 @@ import { belongingsOf } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { heldKeysOf, revokeKeys } from './held-keys.ts';
 import type { KeyStores } from './held-keys.ts';
-import { listedAt, personalKeysOf } from './people.ts';
+import { listedAt } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
 import { principalIdsOf } from './user-record.ts';
@@ -127,7 +127,7 @@ export async function revokeLeftovers(stores: PeopleStores, id: string, options:
 export async function signOutEverywhere(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
   await stores.users.signOut(user.id, options);
   await deleteSessions(stores, user, options);
-  const keys = [...(await personalKeysOf(stores, user, options)), ...(await heldKeysOf(stores, user, options))];
+  const keys = [...(await stores.apiKeys.listPersonal(user, options)), ...(await heldKeysOf(stores, user, options))];
   await Promise.all(keys.map(async (key) => stores.sessions.deleteAll(principalIdOf(key), options)));
 }
 
@@ -160,6 +160,6 @@ async function deletePersonalKeys(
   user: Pick<User, 'id' | 'formerIds'>,
   options: WriteOptions,
 ): Promise<void> {
-  const keys = await personalKeysOf(stores, user, options);
+  const keys = await stores.apiKeys.listPersonal(user, options);
   await Promise.all(keys.map(async (key) => stores.apiKeys.delete(key.id, options)));
 }

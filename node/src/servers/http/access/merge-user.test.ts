@@ -3,6 +3,7 @@
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
+import { maxPersonalKeys } from '../../../services/people/api-keys.ts';
 import { isLive } from '../../../services/people/user-record.ts';
 import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
 
@@ -258,4 +259,12 @@ test.each([true, undefined])('an invitation offers the links of someone who was 
   expect(await statusOf((await accept(successor)).getLink({ code }))).toBe(200);
   expect(await admin.getUserNames({ id: [leaver.userId] })).toEqual({ users: [] });
   expect((await admin.listEvents({ user: successor.userId, type: ['link.created'] })).events).toEqual([]);
+});
+
+test('the limit on personal keys counts those of both entries', async () => {
+  const { admin, invited, account } = await startDuplicates();
+  await admin.mergeUser({ id: account.id, body: { from: invited.id } });
+  const create = async () => account.session.createPersonalKey({ body: { name: 'more' } });
+  for (let count = 2; count < maxPersonalKeys; count++) await create();
+  expect(await statusOf(create())).toBe(412);
 });

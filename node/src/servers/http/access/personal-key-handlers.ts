@@ -8,7 +8,6 @@ import { teamNameOf, teamPrefix } from '@shortlink/common/people/team-names.ts';
 import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 import { apiKeyPrefix } from '../../../services/people/api-keys.ts';
 import type { ApiKey } from '../../../services/people/api-keys.ts';
-import { personalKeysOf } from '../../../services/people/people.ts';
 import { notMember } from '../../auth/authorization.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { describeKey } from '../../shared/describe-change.ts';
@@ -27,7 +26,7 @@ export function personalKeyHandlers(services: PeopleServices): Handlers<typeof p
   };
   const visibleKeys = async ({ options, principal }: Context): Promise<readonly ApiKey[]> => {
     const userId = requireUser(principal);
-    const keys = await personalKeysOf({ apiKeys, users }, users.peek(userId) ?? { id: userId }, options);
+    const keys = await apiKeys.listPersonal(users.peek(userId) ?? { id: userId }, options);
     // A key that is bound to a team is often shared with that team, so it must not reach its user's other keys.
     const isTeamBound = teamNameOf(principal?.memberId ?? principal?.creatorId ?? '') !== undefined;
     return isTeamBound ? keys.filter(({ id }) => `${apiKeyPrefix}${id}` === principal?.id) : keys;
@@ -50,8 +49,8 @@ export function personalKeyHandlers(services: PeopleServices): Handlers<typeof p
         if (!teams.has(team, member)) throw notMember(team);
       }
       const creatorId = team === undefined ? member.creatorId : `${teamPrefix}${team}`;
-      const request = { name, userId, creatorId, expiresAtMs: expiresAt ?? undefined };
-      const { key, token } = await apiKeys.createPersonal(request, options);
+      const request = { name, creatorId, expiresAtMs: expiresAt ?? undefined };
+      const { key, token } = await apiKeys.createPersonal(users.peek(userId) ?? { id: userId }, request, options);
       describeKey(describeChange, key);
       return { ...(await toJson(key)), token };
     },

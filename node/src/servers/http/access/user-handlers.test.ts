@@ -119,8 +119,8 @@ describe('users', () => {
 
   test('a personal key that is created while its user is being deleted stays invalid after a new sign-in', async () => {
     await api.request('DELETE', `/api/v1/users/${ann.id}`, admin);
-    const late = { name: 'late', userId: ann.id, creatorId: `user:${ann.id}` };
-    const { token } = await api.apiKeys.createPersonal(late, { deadlineMs: Infinity });
+    const late = { name: 'late', creatorId: `user:${ann.id}` };
+    const { token } = await api.apiKeys.createPersonal(ann, late, { deadlineMs: Infinity });
     await signedIn(api, 'ann', ['members']);
     expect(await statuses({ token })).toEqual([401]);
   });
@@ -217,8 +217,9 @@ describe('a personal key', () => {
   });
 
   test('is not reactivated by a retry of its create request after revocation, nor are its signed tokens', async () => {
-    const request = { name: 'laptop', userId: ann.id, creatorId: `user:${ann.id}` };
-    const create = async () => api.apiKeys.createPersonal(request, { deadlineMs: Infinity, idempotencyKey: 'setup' });
+    const request = { name: 'laptop', creatorId: `user:${ann.id}` };
+    const create = async () =>
+      api.apiKeys.createPersonal(ann, request, { deadlineMs: Infinity, idempotencyKey: 'setup' });
     const { key, token } = await create();
     const signed = (await issueToken({ token })).body as { token: string };
     expect(await statuses(signed)).toEqual([200]);
@@ -268,7 +269,7 @@ describe('a personal key', () => {
   test('cannot be created once its user has reached the key limit, even by concurrent requests', async () => {
     for (let i = 0; i < maxPersonalKeys; i++) await createKey();
     expect(await Promise.all([createKey(), createKey()])).toMatchObject([{ status: 412 }, { status: 412 }]);
-    expect(await api.apiKeys.listPersonal(ann.id, { deadlineMs: Infinity })).toHaveLength(maxPersonalKeys);
+    expect(await api.apiKeys.listPersonal(ann, { deadlineMs: Infinity })).toHaveLength(maxPersonalKeys);
   });
 });
 
