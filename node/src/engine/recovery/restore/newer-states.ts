@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds and verifies the stored states that are newer than a restored one: those of its cluster, and of the clusters that
 // replaced it. States of different histories cannot be ordered, so the last state of every history counts.
+// A history that keep-history has discarded does not, because no cluster verifies its objects.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { entryOf, isInHistory, rebuiltOf } from '../../../core/backup/backup-heads.ts';
-import type { BackupEntry } from '../../../core/backup/backup-heads.ts';
+import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
@@ -12,8 +12,6 @@ import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { isDamage } from '../../cold/object-store/object-source.ts';
 import { supersededBy } from '../../cold/object-store/supersession.ts';
-import { backupsIn } from '../backup/catalog.ts';
-import { rejectionOrThrow } from '../backup/damage.ts';
 import { clustersIn, hasUploads } from '../backup/find-clusters.ts';
 import { irreparableDamage, isReplaced, placeInStore, placeOnVolume } from './intact-copies.ts';
 import type { SourceStore } from './intact-copies.ts';
@@ -24,6 +22,8 @@ import { assertSupported, missingData, readMap } from './read-backup.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
 import { RebuildError } from './rebuild-context.ts';
 import type { RebuildContext } from './rebuild-context.ts';
+import { readRelatedBackups } from './related-backups.ts';
+import type { RelatedBackups } from './related-backups.ts';
 import type { StateRows } from './state-rows.ts';
 import { digestOf, sourcesOf } from './stored-rows.ts';
 import type { Source } from './stored-rows.ts';
@@ -34,6 +34,8 @@ export interface NewerState {
   readonly asOfMs: number;
   /** False if only its map is newer. */
   readonly hasLaterRows: boolean;
+  /** Whether it belongs to a clone or a rehearsal, which cannot know what the restored cluster went on to withdraw. */
+  readonly ranBeside: boolean;
   /** Whether some of its rows are lost. */
   readonly isDamaged: boolean;
   /** Returns its objects. Those that it shares with the restored state are read from there. */
@@ -44,6 +46,7 @@ export interface NewerState {
 interface Candidate extends Pick<StoredCluster, 'map' | 'shards' | 'problems'> {
   readonly store: SourceStore;
   readonly hasLaterRows: boolean;
+  readonly ranBeside: boolean;
 }
 
 export class NewerStates {
@@ -61,18 +64,20 @@ export class NewerStates {
     return comparing(async () => {
       const states: NewerState[] = [];
       const intact: Candidate[] = [];
-      for await (const candidate of this.#inObjectStores(plan)) {
+      const related = await readRelatedBackups(backupStoreOf(plan), plan.stored);
+      for await (const candidate of this.#inObjectStores(plan, related)) {
         const state = await this.#verify(plan, candidate);
         states.push(state);
         if (!state.isDamaged) intact.push(candidate);
       }
-      for await (const candidate of inBackupStore(plan, intact)) states.push(await this.#verify(plan, candidate));
+      for await (const candidate of inBackupStore(plan, related, intact))
+        states.push(await this.#verify(plan, candidate));
       const countOf = ({ map }: NewerState): number => rebuiltOf(map).count;
       return states.toSorted((a, b) => countOf(a) - countOf(b) || a.map.epoch - b.map.epoch);
     });
   }
 
-  async *#inObjectStores(plan: RestorePlan): AsyncGenerator<Candidate> {
+  async *#inObjectStores(plan: RestorePlan, related: RelatedBackups): AsyncGenerator<Candidate> {
     const { context, stored, named } = plan;
     const own = stored.map.clusterId;
     const seen = new Set(named === undefined && this.#options.atMs === undefined ? [own] : []);
@@ -85,26 +90,27 @@ export class NewerStates {
         const from = withSpares(plan, { objects, codec }, backupStoreOf(plan), clusterId);
         const reading = { ...context, from, onProgress: () => {} };
         const map = await readMap(reading, clusterId);
+        const ranBeside = related.ranBeside(clusterId);
         if (map === undefined && clusterId === own) {
           const problems = [`the object store contains no intact manifest for cluster ${own}`];
-          yield { map: stored.map, shards: [], problems, store: from, hasLaterRows: false };
+          yield { map: stored.map, shards: [], problems, store: from, hasLaterRows: false, ranBeside };
         }
         if (map === undefined || !continues(map, stored.map)) continue;
         // The restored cluster has discarded this history with keep-history.
-        if ((await successorOf(from, clusterId)) === own) continue;
+        if (clusterId !== own && (await successorsOf(from, clusterId)).has(own)) continue;
         const state = await readLatest(reading, clusterId);
         // The shards of a restored cluster that ran only briefly may have stored nothing yet.
         const unwritten = clusterId === own ? [] : state.shards.filter(({ manifest }) => manifest === undefined);
         const problems = state.problems.filter((problem) => !unwritten.map(missingData).includes(problem));
         const hasLaterRows = clusterId !== own || hasLaterWrites(state, stored);
         const mayBeNewer = map.epoch > stored.map.epoch || (map.epoch === stored.map.epoch && problems.length > 0);
-        if (hasLaterRows || mayBeNewer) yield { ...state, problems, store: from, hasLaterRows };
+        if (hasLaterRows || mayBeNewer) yield { ...state, problems, store: from, hasLaterRows, ranBeside };
       }
     }
   }
 
   async #verify({ context, stored, named }: RestorePlan, candidate: Candidate): Promise<NewerState> {
-    const { map, store, hasLaterRows } = candidate;
+    const { map, store, hasLaterRows, ranBeside } = candidate;
     assertSupported(map);
     const inPlace = { copyTo: undefined, damaged: new Map<string, string>() };
     const objectsOf = (shard: StoredShard): readonly Source[] => sourcesOf({ from: store, to: store }, shard, inPlace);
@@ -134,12 +140,9 @@ export class NewerStates {
         return { ...shard.info, sources, hasGaps };
       });
     };
-    return { map, asOfMs: lastCheckpointMs(candidate), hasLaterRows, isDamaged: problems.length > 0, rowsBeside };
+    const asOfMs = Math.max(0, ...candidate.shards.map(({ checkpoint }) => checkpoint?.takenAtMs ?? 0));
+    return { map, asOfMs, hasLaterRows, ranBeside, isDamaged: problems.length > 0, rowsBeside };
   }
-}
-
-export function lastCheckpointMs({ shards }: Pick<StoredCluster, 'shards'>): number {
-  return Math.max(0, ...shards.map(({ checkpoint }) => checkpoint?.takenAtMs ?? 0));
 }
 
 /**
@@ -147,11 +150,7 @@ export function lastCheckpointMs({ shards }: Pick<StoredCluster, 'shards'>): num
  * its list of clusters, or to their objects, so the `superseded-by` markers are followed too.
  */
 async function relatedClusters(context: RebuildContext, restored: ClusterMap): Promise<ReadonlySet<ClusterId>> {
-  const related = new Set([restored.clusterId]);
-  for (const id of related) {
-    const by = await successorOf(context.from, id);
-    if (by !== undefined && by !== 'unknown') related.add(by);
-  }
+  const related = await successorsOf(context.from, restored.clusterId);
   try {
     for await (const id of clustersIn(context.from.objects)) {
       const map = await unlessUnreadable(async () => readMap(context, id));
@@ -163,37 +162,35 @@ async function relatedClusters(context: RebuildContext, restored: ClusterMap): P
   return related;
 }
 
-async function successorOf({ objects, codec }: BackupStore, clusterId: ClusterId): Promise<ClusterId | undefined> {
-  return unlessUnreadable(async () => supersededBy(objects, clusterId, (bytes) => codec.sha256Of(bytes)));
+/** Returns a cluster, and those to which its `superseded-by` markers lead. */
+async function successorsOf({ objects, codec }: BackupStore, clusterId: ClusterId): Promise<Set<ClusterId>> {
+  const chain = new Set([clusterId]);
+  for (const id of chain) {
+    const by = await unlessUnreadable(async () => supersededBy(objects, id, (bytes) => codec.sha256Of(bytes)));
+    if (by !== undefined && by !== 'unknown') chain.add(by);
+  }
+  return chain;
 }
 
-/**
- * Omits a cluster's last backup if one of the `intact` states continues it, or if keep-history has discarded it. No
- * cluster verifies a discarded backup, so a restore must not depend on it.
- */
-async function* inBackupStore(plan: RestorePlan, intact: readonly Candidate[]): AsyncGenerator<Candidate> {
+/** Omits a cluster's last backup if one of the `intact` states continues it. */
+async function* inBackupStore(
+  plan: RestorePlan,
+  related: RelatedBackups,
+  intact: readonly Candidate[],
+): AsyncGenerator<Candidate> {
   const { context, stored, named } = plan;
   const backups = backupStoreOf(plan);
   if (backups === undefined) return;
-  const clusters = new Set<ClusterId>();
-  const entries: BackupEntry[] = [];
-  for await (const { manifest } of backupsIn(backups, rejectionOrThrow)) {
-    if (manifest instanceof Error) continue;
-    entries.push(entryOf(manifest));
-    if (continues(manifest.map, stored.map)) clusters.add(manifest.clusterId);
-  }
-  const isDiscarded = (head: BackupEntry): boolean =>
-    head.clusterId !== stored.map.clusterId &&
-    entries.some((one) => one.clusterId !== head.clusterId && isInHistory(one, head));
-  for (const clusterId of clusters) {
+  for (const { clusterId } of related.maps.filter((map) => continues(map, stored.map))) {
     const heads = await readHeads(backups, clusterId);
     if (heads instanceof Error) throw heads;
     const later = intact.filter(({ map }) => map.clusterId === clusterId);
     const known = named === undefined && clusterId === stored.map.clusterId ? [stored, ...later] : later;
-    for (const head of heads.filter((one) => one.name !== named?.name && !isDiscarded(entryOf(one)))) {
+    for (const head of heads.filter((one) => one.name !== named?.name && !related.isDiscarded(one))) {
       if (heads.length === 1 && known.some((state) => !hasLaterWrites(head, state))) continue;
       const store = withSpares(plan, backups, named === undefined ? context.from : context.to, clusterId);
-      yield { map: head.map, shards: shardsOfBackup(head), problems: [], store, hasLaterRows: true };
+      const ranBeside = heads.length > 1 || related.ranBeside(clusterId);
+      yield { map: head.map, shards: shardsOfBackup(head), problems: [], store, hasLaterRows: true, ranBeside };
     }
   }
 }

@@ -304,13 +304,14 @@ async function rehearsed() {
   const rehearsal = await restore(old, old.backups, new MemoryBucket(), { backup: 'first', exact: true }, { backups });
   await rehearsal.run(rehearsal.apiKeys.revoke(key, timeout));
   await rehearsal.backUp('rehearsal');
-  const keep = async (kept: Started): Promise<void> => {
-    const count = namesIn(old.backups, 'backups/').length;
-    await kept.settle(60_000);
-    await during(kept.cluster.chunks, kept.cluster.node.backups.keepHistory({ skipDamaged: false }, timeout));
-    await kept.cluster.chunks.until('the backup', () => namesIn(old.backups, 'backups/').length > count);
-  };
-  return { old, key, rehearsal, keep };
+  return { old, key, rehearsal };
+}
+
+async function keep({ backups, cluster, settle }: Started): Promise<void> {
+  const count = namesIn(backups, 'backups/').length;
+  await settle(60_000);
+  await during(cluster.chunks, cluster.node.backups.keepHistory({ skipDamaged: false }, timeout));
+  await cluster.chunks.until('the backup', () => namesIn(backups, 'backups/').length > count);
 }
 
 it.each([
@@ -318,7 +319,7 @@ it.each([
   { backup: 'latest', isLost: true },
   { backup: undefined, isLost: true },
 ])('a discarded rehearsal is not a newer state (backup: $backup, lost: $isLost)', async ({ backup, isLost }) => {
-  const { old, rehearsal, keep } = await rehearsed();
+  const { old, rehearsal } = await rehearsed();
   const { backups } = old;
   await keep(old);
   if (isLost) for (const name of namesIn(backups, `${rehearsal.report.clusterId}/`)) backups.delete(name);
@@ -329,18 +330,76 @@ it.each([
   expect(report.withdrawn).toEqual({ lists: { sessions: { count: 1, items: expect.any(Array) } } });
 });
 
-it('a rehearsal that ended before the restored state cannot show which sessions are still valid', async () => {
-  const { old, key } = await rehearsed();
+it('the clusters that were restored from each other are discarded together', async () => {
+  const old = await start();
+  const objects = old.cluster.chunks.bucket;
+  await old.backUp('first');
+  await old.settle();
+  const first = await restore(old, objects, objects, { takeOver: true });
+  await first.create('a');
+  await first.settle();
+  await (await restore(first, objects, objects, { takeOver: true })).settle();
+  await keep(old);
+  await old.settle();
+  for (const name of namesIn(objects, `${first.report.clusterId}/checkpoint-rows/`)) objects.delete(name);
+  const restored = await restore(old, objects, objects, { takeOver: true });
+  expect(await restored.create('a')).toMatchObject({ url });
+});
+
+it.each([false, true])('a rehearsal cannot show which sessions are valid (still running: %s)', async (isRunning) => {
+  const { old, key, rehearsal } = await rehearsed();
   await old.settle(60_000);
   await old.create('later');
   await old.backUp('second');
+  if (isRunning) {
+    await rehearsal.settle(600_000);
+    await rehearsal.backUp('third');
+  }
   const restored = await restore(old, old.backups, new MemoryBucket(), { backup: 'second' });
   expect([restored.report.withdrawn?.comparedUntilMs, await restored.sessionCount('leaves')]).toEqual([undefined, 0]);
   expect((await restored.key(key))?.revokedAtMs).toBeDefined();
 });
 
+it('a successor shows which sessions are valid, even if its clock is behind that of the backup', async () => {
+  const old = await start();
+  await old.signIn('stays');
+  const trueMs = await old.settle();
+  await old.settle(3_600_000);
+  await old.create('a');
+  await old.backUp('first');
+  const backups = { bucket: old.backups, policy: backupPolicy };
+  const successor = await restore(old, old.backups, new MemoryBucket(), { backup: 'first', exact: true }, { backups });
+  successor.cluster.chunks.cluster.nowMs = trueMs;
+  await successor.create('later');
+  await successor.backUp('second');
+  const restored = await restore(successor, old.backups, new MemoryBucket(), { backup: 'first' });
+  expect(await restored.sessionCount('stays')).toBe(1);
+});
+
+it.each(['other data', 'a kept copy'])('a successor is not discarded by %s', async (rival) => {
+  const { old, key, rehearsal: successor } = await rehearsed();
+  const backups = { bucket: old.backups, policy: backupPolicy };
+  await successor.settle();
+  if (rival === 'other data') {
+    const other = await start({ seed: 77 });
+    await other.backUp('other');
+    const options = { backup: 'other', takeOver: true, replacedNode: successor.cluster.map.nodes[0]?.id };
+    await (
+      await restore(successor, other.backups, successor.cluster.chunks.bucket, options, { backups })
+    ).backUp('new');
+  } else {
+    const objects = new MemoryBucket();
+    const copy = await restore(successor, old.backups, objects, { backup: 'rehearsal', copy: true }, { backups });
+    await copy.settle();
+    await restore(copy, objects, objects, { takeOver: true });
+    await keep(copy);
+  }
+  const restored = await restore(successor, old.backups, new MemoryBucket(), { backup: 'first' });
+  expect((await restored.key(key))?.revokedAtMs).toBeDefined();
+});
+
 it('a cluster’s own later backup counts, even if another cluster was kept instead', async () => {
-  const { old, key, rehearsal, keep } = await rehearsed();
+  const { old, key, rehearsal } = await rehearsed();
   await old.create('later');
   await old.backUp('second');
   await keep(rehearsal);

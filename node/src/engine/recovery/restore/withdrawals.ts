@@ -9,7 +9,7 @@ import { levelOf, shardOf } from '../../../core/cluster/cluster-map.ts';
 import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { lostHosts, withLostHosts } from './lost-hosts.ts';
 import type { LostHost } from './lost-hosts.ts';
-import { comparing, lastCheckpointMs } from './newer-states.ts';
+import { comparing } from './newer-states.ts';
 import type { NewerState } from './newer-states.ts';
 import type { RestorePlan, SourceOptions } from './plan-restore.ts';
 import type { StoredShard } from './read-backup.ts';
@@ -58,9 +58,8 @@ export async function findWithdrawals(
   const restored = rowsOfState(context, stored.shards, { copyTo, damaged });
   const maps = states.map((state) => state.map);
   const withRows = states.filter(({ hasLaterRows }) => hasLaterRows);
-  const newestMs = Math.max(...withRows.map(({ asOfMs }) => asOfMs));
-  // Another history may have ended before the restored state, and then shows nothing about the time after it.
-  const isComplete = newestMs >= lastCheckpointMs(stored) && states.every(({ isDamaged }) => !isDamaged);
+  const successors = withRows.filter(({ ranBeside }) => !ranBeside);
+  const isComplete = successors.length > 0 && states.every(({ isDamaged }) => !isDamaged);
   const nowMs = Math.floor(context.clock.nowMs());
   const comparison = { restored, newer: withRows.map((state) => state.rowsBeside(restored)), nowMs };
   const sha256 = (bytes: Uint8Array): Uint8Array => context.from.codec.sha256Of(bytes);
@@ -84,8 +83,9 @@ export async function findWithdrawals(
     }
   });
   const hosts = states.length === 0 ? undefined : lostHosts(map, maps);
+  const comparedUntilMs = isComplete ? Math.max(...successors.map(({ asOfMs }) => asOfMs)) : undefined;
   return {
-    withdrawn: { comparedUntilMs: isComplete ? newestMs : undefined, lists: tally.lists },
+    withdrawn: { comparedUntilMs, lists: tally.lists },
     hosts,
     removedLinks: tally.removedLinks,
     map: withLostHosts(bans.length === 0 ? map : { ...map, bans: [...(map.bans ?? []), ...bans] }, hosts ?? []),
