@@ -144,7 +144,8 @@ export class ApiKeys {
     const created = await this.create({ ...request, userId: user.id, role: 'custom' }, options);
     if ((await this.listPersonal(user, options)).length <= maxPersonalKeys) return created;
     await this.delete(created.key.id, options);
-    throw new ServiceError('preconditionFailed', `you already have ${maxPersonalKeys} personal keys; revoke one first`);
+    const message = `you can have at most ${maxPersonalKeys} personal keys; revoke those that you no longer use`;
+    throw new ServiceError('preconditionFailed', message);
   }
 
   /** Lists all keys, or those in the ID range of a user or a Kubernetes resource, which can include others. */
