@@ -174,19 +174,23 @@ describe('the live listener', () => {
     expect(await response.json()).toMatchObject({ status: 503, committed: true });
   });
 
-  test('at acknowledgement level "none", responds before the commit and returns 503 once the queue is full', async () => {
-    await using live = await serveStreams();
-    await live.request('PUT', 'log', append('quorum', ''));
-    const { promise, resolve } = Promise.withResolvers<void>();
-    live.shards.gate = promise;
-    const statuses = [];
-    for (let i = 0; i < 17; i++)
-      statuses.push((await live.request('POST', 'log', append('none', 'a'.repeat(1_000_000)))).status);
-    expect(statuses).toEqual([...Array.from({ length: 16 }, () => 202), 503]);
-    resolve();
-    await expect.poll(async () => (await live.streams.head('log', reading))?.next).toBe(17);
-    expect((await live.request('POST', 'log', append('none'))).status).toBe(202);
-  });
+  test(
+    'at acknowledgement level "none", responds before the commit and returns 503 once the queue is full',
+    { tags: ['integration'] },
+    async () => {
+      await using live = await serveStreams();
+      await live.request('PUT', 'log', append('quorum', ''));
+      const { promise, resolve } = Promise.withResolvers<void>();
+      live.shards.gate = promise;
+      const statuses = [];
+      for (let i = 0; i < 17; i++)
+        statuses.push((await live.request('POST', 'log', append('none', 'a'.repeat(1_000_000)))).status);
+      expect(statuses).toEqual([...Array.from({ length: 16 }, () => 202), 503]);
+      resolve();
+      await expect.poll(async () => (await live.streams.head('log', reading))?.next).toBe(17);
+      expect((await live.request('POST', 'log', append('none'))).status).toBe(202);
+    },
+  );
 
   test('at acknowledgement level "none", counts an accepted append as lost if the write later fails', async () => {
     await using live = await serveStreams();

@@ -60,24 +60,28 @@ it('a purge that runs out of time at any step fails, and a repetition completes 
   expect(failures).toBeGreaterThan(5);
 });
 
-it('deleting a user fails if it runs out of time at any step, and a repetition completes it', async () => {
-  const { api, stalls } = await start();
-  let failures = 0;
-  for (let status = 0; status !== 204; failures++) {
-    const { id, session } = await signedIn(api, `user-${failures}`, ['members']);
-    await api.request('POST', '/api/v1/personal-keys', { ...session, body: { name: 'laptop' } });
-    expect(await api.apiKeys.listPersonal({ id }, options)).toHaveLength(1);
-    const remove = async () => api.request('DELETE', `/api/v1/users/${id}`, admin);
-    stalls.callsLeft = failures + 1;
-    ({ status } = await remove());
-    stalls.callsLeft = Infinity;
-    if (status !== 204) expect([status, (await remove()).status]).toEqual([503, 204]);
-    expect(await api.users.find(id, options)).toBeUndefined();
-    expect(await api.apiKeys.listPersonal({ id }, options)).toEqual([]);
-    expect(await listRecords(fakeDependencies(api.shards), 'session', { limit: 10 }, options)).toEqual([]);
-  }
-  expect(failures).toBeGreaterThan(3);
-});
+it(
+  'deleting a user fails if it runs out of time at any step, and a repetition completes it',
+  { tags: ['integration'] },
+  async () => {
+    const { api, stalls } = await start();
+    let failures = 0;
+    for (let status = 0; status !== 204; failures++) {
+      const { id, session } = await signedIn(api, `user-${failures}`, ['members']);
+      await api.request('POST', '/api/v1/personal-keys', { ...session, body: { name: 'laptop' } });
+      expect(await api.apiKeys.listPersonal({ id }, options)).toHaveLength(1);
+      const remove = async () => api.request('DELETE', `/api/v1/users/${id}`, admin);
+      stalls.callsLeft = failures + 1;
+      ({ status } = await remove());
+      stalls.callsLeft = Infinity;
+      if (status !== 204) expect([status, (await remove()).status]).toEqual([503, 204]);
+      expect(await api.users.find(id, options)).toBeUndefined();
+      expect(await api.apiKeys.listPersonal({ id }, options)).toEqual([]);
+      expect(await listRecords(fakeDependencies(api.shards), 'session', { limit: 10 }, options)).toEqual([]);
+    }
+    expect(failures).toBeGreaterThan(3);
+  },
+);
 
 it('each page of a streamed key range has its own deadline', async () => {
   const { api } = await start();

@@ -27,7 +27,7 @@ async function longestDelay(run: (watch: EventLoopWatch) => Promise<void>): Prom
   return defined(delays?.values.find(({ labels }) => labels['quantile'] === '1')?.value, 'the longest delay');
 }
 
-test('reports how long a previously idle thread was blocked', async () => {
+test('reports how long a previously idle thread was blocked', { tags: ['integration'] }, async () => {
   const seconds = await longestDelay(async (watch) => {
     await sleep(250);
     watch.publish();

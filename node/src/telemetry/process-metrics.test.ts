@@ -17,20 +17,24 @@ test('metric names match those of prom-client', () => {
   expect(namesOf(processMetrics())).toEqual(namesOf(theirs));
 });
 
-test('after the event loop is blocked, the next scrape reports the delay as the maximum lag', async () => {
-  const registry = processMetrics();
-  const longest = async (): Promise<number> => {
-    const text = await registry.getSingleMetricAsString('nodejs_eventloop_lag_max_seconds');
-    return Number(text.trim().split(' ').at(-1));
-  };
-  await sleep(150);
-  const endMs = performance.now() + 600;
-  while (performance.now() < endMs);
-  await sleep(150);
-  expect(await longest()).toBeGreaterThan(0.4);
-});
+test(
+  'after the event loop is blocked, the next scrape reports the delay as the maximum lag',
+  { tags: ['integration'] },
+  async () => {
+    const registry = processMetrics();
+    const longest = async (): Promise<number> => {
+      const text = await registry.getSingleMetricAsString('nodejs_eventloop_lag_max_seconds');
+      return Number(text.trim().split(' ').at(-1));
+    };
+    await sleep(150);
+    const endMs = performance.now() + 600;
+    while (performance.now() < endMs);
+    await sleep(150);
+    expect(await longest()).toBeGreaterThan(0.4);
+  },
+);
 
-test('measures short delays while the thread is busy', async () => {
+test('measures short delays while the thread is busy', { tags: ['integration'] }, async () => {
   const registry = processMetrics();
   const blockedFor = async (ms: number): Promise<void> => {
     const endMs = performance.now() + ms;

@@ -24,25 +24,29 @@ async function condition(type: string) {
 const statusWrites = () => scene.operator.gateway.writes.filter(({ subresource }) => subresource === 'status').length;
 
 describe('a failed read that blocks planning', () => {
-  it('if Secrets cannot be read, the status of a new cluster reports the failure', async () => {
-    scene.operator.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
-    await scene.want({});
-    await rounds(5);
-    expect(await condition('Degraded')).toMatchObject({
-      status: 'True',
-      reason: 'StepFailed',
-      message: 'Reading Secrets failed: not allowed. The rest of the status was written before this failure.',
-      observedGeneration: 1,
-    });
-    expect(statusWrites()).toBe(1);
-    // The error is thrown so that the controller retries the reconciliation with backoff.
-    expect(scene.errors.at(-1)).toBeInstanceOf(KubeError);
-    const made = await scene.kubectl.list(resources.statefulSet, { namespace: 'default' }, never);
-    expect(made.items).toEqual([]);
-    scene.operator.gateway.faults.clear();
-    await scene.settle();
-    expect(await condition('Degraded')).toMatchObject({ status: 'False', reason: 'Whole' });
-  });
+  it(
+    'if Secrets cannot be read, the status of a new cluster reports the failure',
+    { tags: ['integration'] },
+    async () => {
+      scene.operator.gateway.fail({ verb: 'get', plural: 'secrets', error: errors.forbidden(), times: Infinity });
+      await scene.want({});
+      await rounds(5);
+      expect(await condition('Degraded')).toMatchObject({
+        status: 'True',
+        reason: 'StepFailed',
+        message: 'Reading Secrets failed: not allowed. The rest of the status was written before this failure.',
+        observedGeneration: 1,
+      });
+      expect(statusWrites()).toBe(1);
+      // The error is thrown so that the controller retries the reconciliation with backoff.
+      expect(scene.errors.at(-1)).toBeInstanceOf(KubeError);
+      const made = await scene.kubectl.list(resources.statefulSet, { namespace: 'default' }, never);
+      expect(made.items).toEqual([]);
+      scene.operator.gateway.faults.clear();
+      await scene.settle();
+      expect(await condition('Degraded')).toMatchObject({ status: 'False', reason: 'Whole' });
+    },
+  );
 
   it(
     'if the nodes cannot be queried, only the Degraded condition and the summary change',

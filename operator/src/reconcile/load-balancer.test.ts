@@ -53,54 +53,62 @@ it("a rolling restart waits for the load balancer's readiness gate on each new p
   expect(await restart('second')).toBe(2);
 });
 
-it('publishLivePort adds the live port to an existing LoadBalancer, and unsetting the field does not remove the port', async () => {
-  const scene = new Scene();
-  const hasLivePort = async (services: object) => {
-    await scene.want({ services: { api: { type: 'LoadBalancer' }, publishPlainText: true, ...services } });
-    await scene.settle();
-    const api: ServiceObject | undefined = await scene.kubectl.get(
+it(
+  'publishLivePort adds the live port to an existing LoadBalancer, and unsetting the field does not remove the port',
+  { tags: ['integration'] },
+  async () => {
+    const scene = new Scene();
+    const hasLivePort = async (services: object) => {
+      await scene.want({ services: { api: { type: 'LoadBalancer' }, publishPlainText: true, ...services } });
+      await scene.settle();
+      const api: ServiceObject | undefined = await scene.kubectl.get(
+        resources.service,
+        { namespace: 'default', name: 'links-api' },
+        never,
+      );
+      return api?.spec?.ports?.some(({ name }) => name === 'live');
+    };
+    // With publishLivePort set to false, the Service is created without the port.
+    expect(await hasLivePort({ publishLivePort: false })).toBe(false);
+    expect(await hasLivePort({})).toBe(false);
+    expect(await hasLivePort({ publishLivePort: true })).toBe(true);
+    expect(await hasLivePort({})).toBe(true);
+  },
+);
+
+it(
+  'an external API Service keeps its ports until the spec changes them, and a newly exposed one has only TLS',
+  { tags: ['integration'] },
+  async () => {
+    const scene = new Scene();
+    const key = { namespace: 'default', name: 'links-api' };
+    const after = async (services: object) => {
+      await scene.want({ services });
+      const { status } = await scene.settle();
+      const api: ServiceObject | undefined = await scene.kubectl.get(resources.service, key, never);
+      return [status?.apiURL, api?.spec?.ports?.map(({ name }) => name).join(' ')];
+    };
+    const external = { api: { type: 'LoadBalancer' } };
+    const onlyTls = ['https://links-api.default.svc', 'https tls-grpc tls-live'];
+    await after({});
+    expect(await after(external)).toEqual(onlyTls);
+
+    // The Service as release 0.10 created it, behind a load balancer that terminates TLS.
+    const ports = Object.entries({ http: 80, grpc: 8082, live: 8084 }).map(([name, port]) => ({
+      name,
+      port,
+      protocol: 'TCP',
+    }));
+    const { apiVersion, kind, metadata, spec } = (await scene.kubectl.get(
       resources.service,
-      { namespace: 'default', name: 'links-api' },
+      key,
       never,
-    );
-    return api?.spec?.ports?.some(({ name }) => name === 'live');
-  };
-  // With publishLivePort set to false, the Service is created without the port.
-  expect(await hasLivePort({ publishLivePort: false })).toBe(false);
-  expect(await hasLivePort({})).toBe(false);
-  expect(await hasLivePort({ publishLivePort: true })).toBe(true);
-  expect(await hasLivePort({})).toBe(true);
-});
-
-it('an external API Service keeps its ports until the spec changes them, and a newly exposed one has only TLS', async () => {
-  const scene = new Scene();
-  const key = { namespace: 'default', name: 'links-api' };
-  const after = async (services: object) => {
-    await scene.want({ services });
-    const { status } = await scene.settle();
-    const api: ServiceObject | undefined = await scene.kubectl.get(resources.service, key, never);
-    return [status?.apiURL, api?.spec?.ports?.map(({ name }) => name).join(' ')];
-  };
-  const external = { api: { type: 'LoadBalancer' } };
-  const onlyTls = ['https://links-api.default.svc', 'https tls-grpc tls-live'];
-  await after({});
-  expect(await after(external)).toEqual(onlyTls);
-
-  // The Service as release 0.10 created it, behind a load balancer that terminates TLS.
-  const ports = Object.entries({ http: 80, grpc: 8082, live: 8084 }).map(([name, port]) => ({
-    name,
-    port,
-    protocol: 'TCP',
-  }));
-  const { apiVersion, kind, metadata, spec } = (await scene.kubectl.get(
-    resources.service,
-    key,
-    never,
-  )) as ServiceObject;
-  const { labels = {}, ownerReferences = [] } = metadata;
-  const released = { apiVersion, kind, metadata: { ...key, labels, ownerReferences }, spec: { ...spec, ports } };
-  await scene.kubectl.apply(resources.service, released, { fieldManager: 'shortlink-operator', force: true }, never);
-  expect(await after(external)).toEqual(['http://links-api.default.svc', 'http grpc live']);
-  expect(await after({ ...external, publishPlainText: false })).toEqual(onlyTls);
-  expect(await after(external)).toEqual(onlyTls);
-});
+    )) as ServiceObject;
+    const { labels = {}, ownerReferences = [] } = metadata;
+    const released = { apiVersion, kind, metadata: { ...key, labels, ownerReferences }, spec: { ...spec, ports } };
+    await scene.kubectl.apply(resources.service, released, { fieldManager: 'shortlink-operator', force: true }, never);
+    expect(await after(external)).toEqual(['http://links-api.default.svc', 'http grpc live']);
+    expect(await after({ ...external, publishPlainText: false })).toEqual(onlyTls);
+    expect(await after(external)).toEqual(onlyTls);
+  },
+);

@@ -30,7 +30,7 @@ it(
   },
 );
 
-it('dropping an alias records one warning event', async () => {
+it('dropping an alias records one warning event', { tags: ['integration'] }, async () => {
   const scene = new Scene();
   await apply(scene, { domains: [brand] });
   expect(await apply(scene, { domains: [{ ...brand, aliases: [] }] })).toEqual(['Healthy', 'Synced']);

@@ -32,15 +32,19 @@ async function released(): Promise<Scene> {
   return scene;
 }
 
-it('if release 0.10 created a cluster, the operator takes it over without restarting any pod', async () => {
-  const scene = await released();
-  const uids = async () => {
-    const { items } = await scene.kubectl.list(pods, { namespace: 'default' }, never);
-    return items.map(({ metadata }) => metadata.uid);
-  };
-  const before = await uids();
-  expect(before).toHaveLength(3);
-  const { status } = await scene.settle();
-  expect(status).toMatchObject({ readyReplicas: 3 });
-  expect(await uids()).toEqual(before);
-});
+it(
+  'if release 0.10 created a cluster, the operator takes it over without restarting any pod',
+  { tags: ['integration'] },
+  async () => {
+    const scene = await released();
+    const uids = async () => {
+      const { items } = await scene.kubectl.list(pods, { namespace: 'default' }, never);
+      return items.map(({ metadata }) => metadata.uid);
+    };
+    const before = await uids();
+    expect(before).toHaveLength(3);
+    const { status } = await scene.settle();
+    expect(status).toMatchObject({ readyReplicas: 3 });
+    expect(await uids()).toEqual(before);
+  },
+);

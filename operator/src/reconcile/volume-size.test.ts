@@ -6,7 +6,7 @@ import { Scene } from './testing/scene.ts';
 
 const never = new AbortController().signal;
 
-test('storage.size can be lowered again after a volume expansion has failed', async () => {
+test('storage.size can be lowered again after a volume expansion has failed', { tags: ['integration'] }, async () => {
   const scene = new Scene();
   await scene.want({});
   await scene.settle();

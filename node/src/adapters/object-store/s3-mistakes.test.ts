@@ -190,14 +190,20 @@ function replacingStore(): StubResponder {
   };
 }
 
-it('if a server overwrites objects, `object-store check` fails and cites Google Cloud Storage as an example', async () => {
-  stub.script(replacingStore());
-  const { endpoint, credentialsFile } = stub.settings();
-  const place = ['s3://chunks/p', '--endpoint', endpoint, '--credentials-file', credentialsFile];
-  const result = await runCli(['object-store', 'check', '--short', ...place]);
-  expect(result.exitCode).toBe(1);
-  expect(result.err).toMatch(/^shortlink: UNSAFE: .*an object is never replaced.*Google Cloud Storage, cannot be used/);
-});
+it(
+  'if a server overwrites objects, `object-store check` fails and cites Google Cloud Storage as an example',
+  { tags: ['integration'] },
+  async () => {
+    stub.script(replacingStore());
+    const { endpoint, credentialsFile } = stub.settings();
+    const place = ['s3://chunks/p', '--endpoint', endpoint, '--credentials-file', credentialsFile];
+    const result = await runCli(['object-store', 'check', '--short', ...place]);
+    expect(result.exitCode).toBe(1);
+    expect(result.err).toMatch(
+      /^shortlink: UNSAFE: .*an object is never replaced.*Google Cloud Storage, cannot be used/,
+    );
+  },
+);
 
 it('if an error comes from Google Cloud Storage, the message says to use gs://', async () => {
   const rejected = Object.assign(new Error('Invalid argument'), {

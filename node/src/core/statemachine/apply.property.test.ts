@@ -35,7 +35,7 @@ function rowsAtSlot0(shard: TestShard): string[] {
 const levels = fc.constantFrom(firstLevel, expiredLinkLevel);
 
 describe('a replica', () => {
-  it('produces the same rows, state and results regardless of batching and restarts', () => {
+  it('produces the same rows, state and results regardless of batching and restarts', { tags: ['integration'] }, () => {
     const grouping = fc.infiniteStream(fc.record({ size: fc.integer({ min: 1, max: 4 }), restart: fc.boolean() }));
     fc.assert(
       fc.property(history, grouping, fc.constantFrom(60, 1_000_000), (steps, groups, windowMs) => {

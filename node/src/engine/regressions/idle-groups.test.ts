@@ -24,17 +24,21 @@ async function idleTraffic(initialShards: number, ticks: number): Promise<{ fram
   return seen;
 }
 
-it('idle groups keep sending heartbeats, batched in shared frames (cockroach#9383, cockroach#129688, tikv#16429)', async () => {
-  const ticks = 10;
-  const few = await idleTraffic(1, ticks);
-  const many = await idleTraffic(24, ticks);
-  // A leader exchanges a heartbeat and a response with two followers: on every tick in the meta group, and once per
-  // election timeout in each shard.
-  expect(few.messages).toBe(4 * (ticks + 1));
-  expect(many.messages).toBe(4 * (ticks + 24));
-  // The three nodes send at most a few frames per tick in each direction, regardless of the number of groups.
-  expect(many.frames).toBeLessThanOrEqual(3 * 2 * 4 * ticks);
-});
+it(
+  'idle groups keep sending heartbeats, batched in shared frames (cockroach#9383, cockroach#129688, tikv#16429)',
+  { tags: ['integration'] },
+  async () => {
+    const ticks = 10;
+    const few = await idleTraffic(1, ticks);
+    const many = await idleTraffic(24, ticks);
+    // A leader exchanges a heartbeat and a response with two followers: on every tick in the meta group, and once per
+    // election timeout in each shard.
+    expect(few.messages).toBe(4 * (ticks + 1));
+    expect(many.messages).toBe(4 * (ticks + 24));
+    // The three nodes send at most a few frames per tick in each direction, regardless of the number of groups.
+    expect(many.frames).toBeLessThanOrEqual(3 * 2 * 4 * ticks);
+  },
+);
 
 it('every idle group finds a new leader when a node dies (tikv#10017)', async () => {
   const cluster = await new CrashCluster({ nodes: 3, config: { initialShards: 8 } }).form();

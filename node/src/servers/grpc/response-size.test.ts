@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(async () => grpc.close());
 
-test('a client with default gRPC limits can read maximum-size pages of links', async () => {
+test('a client with default gRPC limits can read maximum-size pages of links', { tags: ['integration'] }, async () => {
   const url = `https://example.org/${'a'.repeat(8000)}`;
   const codes = Array.from({ length: 1000 }, (_, i) => `c${i}`);
   const rows = codes.map((code) => ({ url, code, creatorId: 'me' }));

@@ -58,21 +58,27 @@ describe('the OpenAPI document', () => {
     expect(nullable.filter(({ field }) => field['x-omitempty'] !== true)).toEqual([]);
   });
 
-  test('lets responses and webhooks gain values and fields, but lists the values of requests', () => {
-    const reachable = (value: unknown): ReturnType<typeof objectsIn> =>
-      objectsIn(value).flatMap((one) => {
-        const name = typeof one['$ref'] === 'string' ? one['$ref'].replace('#/components/schemas/', '') : '';
-        return [one, ...reachable(components()[name])];
-      });
-    const read = reachable([...operations().map(({ operation }) => operation['responses']), document['webhooks']]);
-    expect(read.filter((schema) => 'enum' in schema)).toEqual([]);
-    expect(read.filter((one) => one['properties'] && one['type'] && one['additionalProperties'] !== true)).toEqual([]);
-    expect(components()['FoundLink']).toHaveProperty(
-      'properties.status.description',
-      expect.stringContaining('expired'),
-    );
-    expect(components()['NewApiKey']).toHaveProperty('properties.role.enum');
-  });
+  test(
+    'lets responses and webhooks gain values and fields, but lists the values of requests',
+    { tags: ['integration'] },
+    () => {
+      const reachable = (value: unknown): ReturnType<typeof objectsIn> =>
+        objectsIn(value).flatMap((one) => {
+          const name = typeof one['$ref'] === 'string' ? one['$ref'].replace('#/components/schemas/', '') : '';
+          return [one, ...reachable(components()[name])];
+        });
+      const read = reachable([...operations().map(({ operation }) => operation['responses']), document['webhooks']]);
+      expect(read.filter((schema) => 'enum' in schema)).toEqual([]);
+      expect(read.filter((one) => one['properties'] && one['type'] && one['additionalProperties'] !== true)).toEqual(
+        [],
+      );
+      expect(components()['FoundLink']).toHaveProperty(
+        'properties.status.description',
+        expect.stringContaining('expired'),
+      );
+      expect(components()['NewApiKey']).toHaveProperty('properties.role.enum');
+    },
+  );
 
   test('avoids what breaks the Java and C# clients of OpenAPI Generator', () => {
     const all = objectsIn(document);

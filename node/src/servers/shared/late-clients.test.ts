@@ -44,12 +44,16 @@ test('serves a client that connects while the server is stalled', async () => {
   expect(await response).toBe('served');
 });
 
-test('closes the port after the lame-duck period even if clients keep connecting', async () => {
-  let isOver = false;
-  const over = waitUntilQuiet(server, 700).then(() => (isOver = true));
-  while (!isOver) expect(await visit()).toBe('served');
-  await over;
-});
+test(
+  'closes the port after the lame-duck period even if clients keep connecting',
+  { tags: ['integration'] },
+  async () => {
+    let isOver = false;
+    const over = waitUntilQuiet(server, 700).then(() => (isOver = true));
+    while (!isOver) expect(await visit()).toBe('served');
+    await over;
+  },
+);
 
 test('closes the port without waiting if the lame-duck period is zero', async () => {
   await Promise.race([

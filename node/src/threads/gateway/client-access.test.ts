@@ -53,13 +53,17 @@ test('accepts token files in UTF-16, the encoding that PowerShell writes', () =>
   expect([kindOf(access, 'one'), kindOf(access, 'two')]).toEqual(['granted', 'granted']);
 });
 
-test('if an admin token is configured, the tokens file may be missing at startup and is loaded when it appears', async () => {
-  writeFileSync(join(directory, 'adminTokenFile'), 'two');
-  const access = open('tokensFile', 'adminTokenFile');
-  expect([kindOf(access, 'one'), kindOf(access, 'two')]).toEqual(['unauthenticated', 'granted']);
-  writeFileSync(join(directory, 'tokensFile'), line('one'));
-  await vi.waitUntil(() => kindOf(access, 'one') === 'granted', { timeout: 10_000 });
-});
+test(
+  'if an admin token is configured, the tokens file may be missing at startup and is loaded when it appears',
+  { tags: ['integration'] },
+  async () => {
+    writeFileSync(join(directory, 'adminTokenFile'), 'two');
+    const access = open('tokensFile', 'adminTokenFile');
+    expect([kindOf(access, 'one'), kindOf(access, 'two')]).toEqual(['unauthenticated', 'granted']);
+    writeFileSync(join(directory, 'tokensFile'), line('one'));
+    await vi.waitUntil(() => kindOf(access, 'one') === 'granted', { timeout: 10_000 });
+  },
+);
 
 test('startup fails if the admin token file is missing, or if the tokens file is missing and no admin token is set', () => {
   expect(() => open('tokensFile')).toThrow('tokensFile not found');

@@ -28,7 +28,7 @@ async function check(flags: string, token = adminToken): Promise<CliResult> {
   return runCli(`link check ${flags}`.split(' '), { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: token });
 }
 
-test('reports each dead destination as JSON, and exits with 1', async () => {
+test('reports each dead destination as JSON, and exits with 1', { tags: ['integration'] }, async () => {
   const { origin, requests } = await startLoopback(({ path }) => Number(path.slice(1)));
   const rules = [{ devices: ['ios'], url: `${origin}/410` }];
   await api.links.create({ code: 'fine', url: `${origin}/200`, creatorId: 'ann' }, options);

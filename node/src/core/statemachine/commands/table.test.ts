@@ -31,7 +31,7 @@ function rowsOf(shard: TestShard): Map<string, string> {
   return rows;
 }
 
-it('each command declares every link row and key-value row that it changes', () => {
+it('each command declares every link row and key-value row that it changes', { tags: ['integration'] }, () => {
   fc.assert(
     fc.property(history, (steps) => {
       const shard = new TestShard();

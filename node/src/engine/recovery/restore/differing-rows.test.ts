@@ -48,37 +48,41 @@ test('the chunks that all states have are not scanned', async () => {
   expect(checksums.mock.calls.length).toBeLessThan(30);
 });
 
-test('the result is that of comparing all rows, whichever objects the states and their shards share', async () => {
-  const row = fc
-    .tuple(fc.constantFrom(...tables), fc.constantFrom('a', 'b', 'm', 'x'), fc.integer({ min: 1, max: 4 }))
-    .map((fields) => rowOf(...fields));
-  const objects = fc.array(fc.array(row, { minLength: 1 }), { minLength: 4, maxLength: 4 });
-  const halves: readonly Span[] = [
-    { start: emptyBytes, end: utf8('m') },
-    { start: utf8('m'), end: undefined },
-  ];
-  // Most shards have most objects, so that some are common.
-  const missing = fc.subarray([0, 1, 2, 3], { maxLength: 2 });
-  const state = fc.array(missing, { minLength: 1, maxLength: 2 });
-  const inputs = [
-    objects,
-    fc.array(state, { minLength: 2, maxLength: 3 }),
-    fc.constantFrom(allKeys, ...halves),
-  ] as const;
-  await fc.assert(
-    fc.asyncProperty(...inputs, async (contents, layouts, span) => {
-      const sources = contents.map(sourceOf);
-      const states = layouts.map((shards): StateRows =>
-        (shards.length === 1 ? [allKeys] : halves).map((range, shard) => ({
-          ...range,
-          sources: sources.filter((_, i) => shards[shard]?.includes(i) === false),
-        })),
-      );
-      const rows = await all(alignRows(states.flatMap((one) => tables.map((table) => tableRows(one, table, span)))));
-      const expected = rows.filter(({ values }) =>
-        values.some((value, i) => value !== undefined && !equalBytes(value, values[i % tables.length] ?? emptyBytes)),
-      );
-      expect(await all(differingRows(states, tables, span))).toEqual(expected);
-    }),
-  );
-});
+test(
+  'the result is that of comparing all rows, whichever objects the states and their shards share',
+  { tags: ['integration'] },
+  async () => {
+    const row = fc
+      .tuple(fc.constantFrom(...tables), fc.constantFrom('a', 'b', 'm', 'x'), fc.integer({ min: 1, max: 4 }))
+      .map((fields) => rowOf(...fields));
+    const objects = fc.array(fc.array(row, { minLength: 1 }), { minLength: 4, maxLength: 4 });
+    const halves: readonly Span[] = [
+      { start: emptyBytes, end: utf8('m') },
+      { start: utf8('m'), end: undefined },
+    ];
+    // Most shards have most objects, so that some are common.
+    const missing = fc.subarray([0, 1, 2, 3], { maxLength: 2 });
+    const state = fc.array(missing, { minLength: 1, maxLength: 2 });
+    const inputs = [
+      objects,
+      fc.array(state, { minLength: 2, maxLength: 3 }),
+      fc.constantFrom(allKeys, ...halves),
+    ] as const;
+    await fc.assert(
+      fc.asyncProperty(...inputs, async (contents, layouts, span) => {
+        const sources = contents.map(sourceOf);
+        const states = layouts.map((shards): StateRows =>
+          (shards.length === 1 ? [allKeys] : halves).map((range, shard) => ({
+            ...range,
+            sources: sources.filter((_, i) => shards[shard]?.includes(i) === false),
+          })),
+        );
+        const rows = await all(alignRows(states.flatMap((one) => tables.map((table) => tableRows(one, table, span)))));
+        const expected = rows.filter(({ values }) =>
+          values.some((value, i) => value !== undefined && !equalBytes(value, values[i % tables.length] ?? emptyBytes)),
+        );
+        expect(await all(differingRows(states, tables, span))).toEqual(expected);
+      }),
+    );
+  },
+);

@@ -23,11 +23,15 @@ async function rankingOf(links: number, by: RankingKind = 'clicks') {
   return { shards, time, index, ranking, setClicks: vi.spyOn(index, 'setClicks') };
 }
 
-test('copies the click total of every link to the index, across pages and shards', async () => {
-  const { ranking, setClicks } = await rankingOf(1200);
-  expect(await ranking.refresh(1000)).toBe(true);
-  expect(new Set(setClicks.mock.calls.flatMap(([totals]) => totals.map(({ code }) => code))).size).toBe(1200);
-});
+test(
+  'copies the click total of every link to the index, across pages and shards',
+  { tags: ['integration'] },
+  async () => {
+    const { ranking, setClicks } = await rankingOf(1200);
+    expect(await ranking.refresh(1000)).toBe(true);
+    expect(new Set(setClicks.mock.calls.flatMap(([totals]) => totals.map(({ code }) => code))).size).toBe(1200);
+  },
+);
 
 test.each([
   ['clicks', 0],
