@@ -329,6 +329,12 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
         diverges: true,
         example: 'invite; singleSignOn verified=unknown; disable who=ann+',
       },
+      {
+        pattern: /^reads: getUserIntegrations\([^)]*\) \S+: .*(?:→ undefined|\(fewer\))$/,
+        after: /singleSignOn[^;]* verified=unknown/,
+        example:
+          'singleSignOn role=admin verified=unknown; invite who=joann as=ann-session; changeProvider; singleSignOn',
+      },
     ],
   },
 ];

@@ -109,7 +109,8 @@ function entryOfAccount(turn: Turn, human: Human, id: string, role: Role): Entry
   if (found !== undefined) return found;
   // An account whose address is reported as unverified may be anyone's, so offboarding cannot anticipate it.
   const isTheirs = (one: Entry): boolean => one === invited || one.listed?.email === human.address;
-  const earlier = human.verified === 'false' ? [] : human.entries.filter(isTheirs);
+  // Release 0.10 gives a new account full access, and an upgrade leaves it as it is.
+  const earlier = human.verified === 'false' || turn.isBeforeUpgrade ? [] : human.entries.filter(isTheirs);
   const entry = human.addEntry(id, role);
   entry.isWithdrawn = earlier.some(({ isWithdrawn }) => isWithdrawn);
   entry.isBanned = earlier.some(({ isBanned }) => isBanned) || (isVerified && human.staysBanned);
