@@ -71,7 +71,8 @@ export async function blockLinksOfBans(
       firstPage: results.length === 0 ? firstPage : undefined,
       onProgress: (count) => onProgress?.(before + count),
     });
-    results.push({ kind, ...result });
+    // The node resolves the former ID of a merged person to the current one, so two bans can match the same links.
+    if (!results.some((earlier) => earlier.value === result.value)) results.push({ kind, ...result });
   }
   return {
     bans: results.map(({ kind, value }) => ({ kind, value })),

@@ -129,3 +129,16 @@ test('a transfer counts each link once if user:ID is not the owner ID', async ()
   await using(await addPerson()).createLink({ body: { url } });
   expect((await run(`link transfer --from user:${id} --to archive --dry-run`)).out).toContain('transfer 1 link ');
 });
+
+test.each(['--dry-run', '--keep-links', '--yes'])(
+  'ban add %s lists a merged person and their links once',
+  async (flag) => {
+    const { admin, run, older, newer } = await startWithDuplicate();
+    await admin.createLink({ body: { url, code: 'one', creatorId: `user:${newer}` } });
+    await admin.mergeUser({ id: older, body: { from: newer } });
+    expect(JSON.parse((await run(`ban add owner user:${older} ${flag} --output json`)).out)).toMatchObject({
+      values: [`user:${older}`],
+      codes: flag === '--keep-links' ? [] : ['one'],
+    });
+  },
+);

@@ -74,7 +74,7 @@ export const banAdd = command({
       if (namesPage(wanted[0])) await confirm(io);
     }
     const stored = dryRun ? wanted : await addAll(client, wanted);
-    const added = stored.map((ban) => ({ kind: ban.kind, value: ban.value }));
+    const added = [...new Set(stored.map((ban) => ban.value))].map((value) => ({ kind: stored[0].kind, value }));
     const {
       bans,
       codes,
