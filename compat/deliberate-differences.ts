@@ -324,8 +324,13 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
         example: 'invite',
       },
       {
+        pattern: /^banPerson: shortlink ban add\(root\) values\.length: .*\(fewer\)$/,
+        after: /invite|merge/,
+        example: 'invite; banPerson via=cli',
+      },
+      {
         pattern: /^(?:disable|deleteUser): /,
-        after: /singleSignOn[^;]* verified=unknown/,
+        after: /singleSignOn[^;]* verified=unknown(?!.*; merge)/,
         diverges: true,
         example: 'invite; singleSignOn verified=unknown; disable who=ann+',
       },
