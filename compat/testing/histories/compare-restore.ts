@@ -36,6 +36,14 @@ function withoutBackupEvent(result: Result): Result {
   return { ...result, body: { events: events.filter((event) => !JSON.stringify(event).includes('/admin/backups')) } };
 }
 
+/** An expiry gets a revision of its own when the node reclaims the link, which it can do at any time. */
+function withoutExpiryRevision(result: Result): Result {
+  if (result.route !== 'linkHistory' || !result.isAccepted) return result;
+  const body = result.body as OutputOf<'linkHistory'>;
+  const versions = body.versions.map((one) => (one.action === 'expired' ? { ...one, revision: undefined } : one));
+  return { ...result, body: { ...body, versions } };
+}
+
 /** Returns the history, with the guarantees that it broke and the differences that the manual does not list. */
 export async function compareRestore(
   plan: Plan,
@@ -46,10 +54,12 @@ export async function compareRestore(
   const violations = await history.run(plan);
   // The node records a shared public host again if the last step has assigned it to a domain.
   await setTimeout(recordingMs);
-  const before = (await readEverything(history.world)).map(withoutBackupEvent);
+  const read = async (): Promise<readonly Result[]> =>
+    (await readEverything(history.world)).map(withoutBackupEvent).map(withoutExpiryRevision);
+  const before = await read();
   history.world.connection.disconnect();
   await node.restoreFromBackup();
-  const after = (await readEverything(history.world)).map(withoutBackupEvent);
+  const after = await read();
   const added = differencesOf(after, before).filter((line) => line.endsWith('→ undefined'));
   const differences = [
     ...differencesOf(before, after),
