@@ -323,10 +323,11 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
         pattern: /^\w+: [^(]+\([^)]*\) \S*(?:formerIds|formerCreatorIds|creatorIds)(?:\.length)?: /,
         example: 'invite',
       },
+      // Release 0.10 also repeated a merged person's ID, and its audited scan, for each former ID.
       {
-        pattern: /^banPerson: shortlink ban add\(root\) values\.length: .*\(fewer\)$/,
-        after: /invite|merge/,
-        example: 'invite; banPerson via=cli',
+        pattern: /^(?:banPerson: shortlink ban add|reads: listEvents)\(root\) (?:values|events)\.length: .*\(fewer\)$/,
+        after: /merge.*banPerson[^;]* via=cli/,
+        example: 'invite; singleSignOn verified=unknown; merge; banPerson via=cli',
       },
       {
         pattern: /^(?:disable|deleteUser): /,
