@@ -51,6 +51,7 @@ export const regressions: readonly string[] = [
   'invite role=admin; serviceKey; changeRole role=viewer',
   'invite; singleSignOn verified=unknown; createLink as=ann-session+; addDomain; restrictDomain who=ann+; banHost host=moved.example; merge',
   'createLink; addDomain; changePublicUrl host=a.example',
+  'createLink site=b.example; stopLink how=expire; wait; setHosts alias=b.example; setHosts alias=go.example; restoreLink',
   'createLink; changePublicUrl host=a.example; addDomain host=go.example; createLink domain=go.example',
   'createLink; addDomain; createLink domain=a.example; removeDomain; addDomain host=b.example alias=a.example; createLink domain=b.example',
   'createLink path=007; addAlias path=7; exportFile; saveInSpreadsheet; renameDomain; importFile keepEdits=yes',

@@ -79,6 +79,10 @@ async function setHosts(turn: Turn): Promise<void> {
   const dropped = before.filter((host) => !aliases.includes(host) && turn.intent.names(host));
   drop(turn, dropped);
   for (const host of dropped) forgetIfReleased(turn, host);
+  // A host that the default domain drops is unassigned, and is a valid destination again.
+  const unassigned = name === defaultDomain ? before.filter((host) => !aliases.includes(host)) : [];
+  for (const link of turn.world.links.all)
+    if (unassigned.includes(new URL(link.fields.url).host)) link.isKnownToPointHere = true;
 }
 
 async function restrictDomain(turn: Turn): Promise<void> {
