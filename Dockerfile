@@ -106,7 +106,7 @@ ENV PATH=/usr/local/bin:/usr/bin:/bin NODE_ENV=production
 WORKDIR /opt/shortlink
 
 FROM runtime AS node
-ARG VERSION=0.11.0-dev
+ARG VERSION=0.12.0-dev
 ARG REVISION=unknown
 ARG BUILD=local
 LABEL org.opencontainers.image.title="shortlink node" \
@@ -133,7 +133,7 @@ ENTRYPOINT ["shortlink"]
 CMD ["--help"]
 
 FROM runtime AS operator
-ARG VERSION=0.11.0-dev
+ARG VERSION=0.12.0-dev
 ARG REVISION=unknown
 ARG BUILD=local
 LABEL org.opencontainers.image.title="shortlink operator" \

@@ -7,10 +7,10 @@ import type { NodeId } from './ids.ts';
 export const firstLevel = 1;
 
 /** The lowest level at which this program serves requests. A cluster below it raises itself when it starts. */
-export const minimumLevel = 11;
+export const minimumLevel = 12;
 
 /** The highest level that this program supports. */
-export const newestLevel = 12;
+export const newestLevel = 13;
 
 /** The first release that supports each level. */
 export const levelReleases: Readonly<Record<number, string>> = {
@@ -26,6 +26,7 @@ export const levelReleases: Readonly<Record<number, string>> = {
   10: '0.9',
   11: '0.10',
   12: '0.11',
+  13: '0.12',
 };
 
 /** Returns the release that a level requires, for messages such as "release 0.11 or later". */

@@ -9,7 +9,7 @@ import type { Credential, Entry, Human, Permission, Role } from './model/people.
 import { Intent } from './model/world.ts';
 import type { World } from './model/world.ts';
 
-const releaseLevels = { '0.8': 9, '0.9': 10, '0.10': 11, unreleased: 12 };
+const releaseLevels = { '0.8': 9, '0.9': 10, '0.10': 11, '0.11': 12, unreleased: 13 };
 type Release = keyof typeof releaseLevels;
 
 /** Something that happens to a cluster. It makes its choices first, and updates the model once a request is accepted. */

@@ -39,7 +39,7 @@ spec:
           value: http://links-redirect.shortlink-system.svc
         - name: TIMEOUT_SECONDS
           value: "300"
-      image: shortlink/node:0.11.0-dev
+      image: shortlink/node:0.12.0-dev
       imagePullPolicy: Never
       name: check
       resources:
@@ -71,7 +71,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-cluster
     app.kubernetes.io/part-of: shortlink
-    helm.sh/chart: shortlink-cluster-0.11.0-dev
+    helm.sh/chart: shortlink-cluster-0.12.0-dev
   name: links
   namespace: shortlink-system
 spec:

@@ -6,7 +6,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-cluster
     app.kubernetes.io/part-of: shortlink
-    helm.sh/chart: shortlink-cluster-0.11.0-dev
+    helm.sh/chart: shortlink-cluster-0.12.0-dev
   name: links-api
   namespace: shortlink-system
 spec:
@@ -26,7 +26,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-cluster
     app.kubernetes.io/part-of: shortlink
-    helm.sh/chart: shortlink-cluster-0.11.0-dev
+    helm.sh/chart: shortlink-cluster-0.12.0-dev
   name: links-redirect
   namespace: shortlink-system
 spec:
@@ -53,7 +53,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-cluster
     app.kubernetes.io/part-of: shortlink
-    helm.sh/chart: shortlink-cluster-0.11.0-dev
+    helm.sh/chart: shortlink-cluster-0.12.0-dev
   name: links-api
   namespace: shortlink-system
 spec:
@@ -109,7 +109,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-cluster
     app.kubernetes.io/part-of: shortlink
-    helm.sh/chart: shortlink-cluster-0.11.0-dev
+    helm.sh/chart: shortlink-cluster-0.12.0-dev
   name: links-redirect
   namespace: shortlink-system
 spec:
@@ -171,7 +171,7 @@ spec:
           value: http://links-redirect.shortlink-system.svc
         - name: TIMEOUT_SECONDS
           value: "300"
-      image: shortlink/node:0.11.0-dev
+      image: shortlink/node:0.12.0-dev
       imagePullPolicy: Never
       name: check
       resources:
@@ -203,7 +203,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-cluster
     app.kubernetes.io/part-of: shortlink
-    helm.sh/chart: shortlink-cluster-0.11.0-dev
+    helm.sh/chart: shortlink-cluster-0.12.0-dev
   name: links
   namespace: shortlink-system
 spec:

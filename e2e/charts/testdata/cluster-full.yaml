@@ -76,7 +76,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-cluster
     app.kubernetes.io/part-of: shortlink
-    helm.sh/chart: shortlink-cluster-0.11.0-dev
+    helm.sh/chart: shortlink-cluster-0.12.0-dev
   name: links
   namespace: shortlink-system
 spec:

@@ -6,8 +6,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlink-system-shortlink-operator
 rules: several
@@ -20,8 +20,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     team: links
@@ -49,8 +49,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -80,8 +80,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlink-system-shortlink-operator
 roleRef:
@@ -103,8 +103,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlinkapikeys.shortlink.dev
 spec: as in crds
@@ -119,8 +119,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlinkclusters.shortlink.dev
 spec: as in crds
@@ -135,8 +135,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlinks.shortlink.dev
 spec: as in crds
@@ -149,8 +149,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlink-operator
   namespace: shortlink-system
@@ -285,7 +285,7 @@ spec:
         - name: OPERATOR
           value: http://shortlink-operator.shortlink-system.svc:8080
         - name: VERSION
-          value: 0.11.0-dev
+          value: 0.12.0-dev
         - name: NAMESPACES
           value: ""
         - name: RIGHTS
@@ -332,8 +332,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlink-operator
   namespace: shortlink-system
@@ -353,8 +353,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlink-operator-leader-election
   namespace: shortlink-system
@@ -368,8 +368,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlink-operator-leader-election
   namespace: shortlink-system
@@ -390,8 +390,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlink-operator
   namespace: shortlink-system
@@ -416,8 +416,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     team: links
   name: shortlink-operator
   namespace: shortlink-system

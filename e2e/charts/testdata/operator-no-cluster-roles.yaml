@@ -6,8 +6,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: shortlink-system
 spec:
@@ -29,7 +29,7 @@ spec:
       automountServiceAccountToken: true
       containers:
         - args:
-            - --node.image=shortlink/node:0.11.0-dev
+            - --node.image=shortlink/node:0.12.0-dev
             - --lease.namespace=shortlink-system
             - --lease.name=shortlink-operator
             - --watch.namespaces=links-a
@@ -42,7 +42,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-          image: shortlink/operator:0.11.0-dev
+          image: shortlink/operator:0.12.0-dev
           imagePullPolicy: Never
           livenessProbe:
             failureThreshold: 3
@@ -138,14 +138,14 @@ spec:
         - name: OPERATOR
           value: http://shortlink-operator.shortlink-system.svc:8080
         - name: VERSION
-          value: 0.11.0-dev
+          value: 0.12.0-dev
         - name: NAMESPACES
           value: links-a
         - name: RIGHTS
           value: as in the roles
         - name: NODE_EXTRA_CA_CERTS
           value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
-      image: shortlink/operator:0.11.0-dev
+      image: shortlink/operator:0.12.0-dev
       imagePullPolicy: Never
       name: check
       resources:
@@ -187,8 +187,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: links-a
 rules: several
@@ -201,8 +201,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator-leader-election
   namespace: shortlink-system
 rules: several
@@ -215,8 +215,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: links-a
 roleRef:
@@ -236,8 +236,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator-leader-election
   namespace: shortlink-system
 roleRef:
@@ -257,8 +257,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: shortlink-system
 spec:
@@ -280,7 +280,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: shortlink-system

@@ -8,8 +8,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlinkapikeys.shortlink.dev
 spec: as in crds
 ---
@@ -23,8 +23,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlinkclusters.shortlink.dev
 spec: as in crds
 ---
@@ -38,8 +38,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlinks.shortlink.dev
 spec: as in crds
 ---
@@ -51,8 +51,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: links-operator
   namespace: shortlink-system
 spec:
@@ -74,7 +74,7 @@ spec:
       automountServiceAccountToken: true
       containers:
         - args:
-            - --node.image=shortlink/node:0.11.0-dev
+            - --node.image=shortlink/node:0.12.0-dev
             - --lease.namespace=shortlink-system
             - --lease.name=links-operator
             - --watch.machines=true
@@ -86,7 +86,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-          image: shortlink/operator:0.11.0-dev
+          image: shortlink/operator:0.12.0-dev
           imagePullPolicy: Never
           livenessProbe:
             failureThreshold: 3
@@ -182,14 +182,14 @@ spec:
         - name: OPERATOR
           value: http://links-operator.shortlink-system.svc:8080
         - name: VERSION
-          value: 0.11.0-dev
+          value: 0.12.0-dev
         - name: NAMESPACES
           value: ""
         - name: RIGHTS
           value: as in the roles
         - name: NODE_EXTRA_CA_CERTS
           value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
-      image: shortlink/operator:0.11.0-dev
+      image: shortlink/operator:0.12.0-dev
       imagePullPolicy: Never
       name: check
       resources:
@@ -231,8 +231,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: links-operator
   namespace: shortlink-system
 spec:

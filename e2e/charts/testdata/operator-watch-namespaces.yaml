@@ -6,8 +6,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-system-shortlink-operator
 rules: several
 ---
@@ -19,8 +19,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
   name: shortlink-system-shortlink-operator-edit
@@ -47,8 +47,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -77,8 +77,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-system-shortlink-operator
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -99,8 +99,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlinkapikeys.shortlink.dev
 spec: as in crds
 ---
@@ -114,8 +114,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlinkclusters.shortlink.dev
 spec: as in crds
 ---
@@ -129,8 +129,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlinks.shortlink.dev
 spec: as in crds
 ---
@@ -142,8 +142,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: shortlink-system
 spec:
@@ -165,7 +165,7 @@ spec:
       automountServiceAccountToken: true
       containers:
         - args:
-            - --node.image=shortlink/node:0.11.0-dev
+            - --node.image=shortlink/node:0.12.0-dev
             - --lease.namespace=shortlink-system
             - --lease.name=shortlink-operator
             - --watch.namespaces=links-a,links-b
@@ -178,7 +178,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-          image: shortlink/operator:0.11.0-dev
+          image: shortlink/operator:0.12.0-dev
           imagePullPolicy: Never
           livenessProbe:
             failureThreshold: 3
@@ -274,14 +274,14 @@ spec:
         - name: OPERATOR
           value: http://shortlink-operator.shortlink-system.svc:8080
         - name: VERSION
-          value: 0.11.0-dev
+          value: 0.12.0-dev
         - name: NAMESPACES
           value: links-a,links-b
         - name: RIGHTS
           value: as in the roles
         - name: NODE_EXTRA_CA_CERTS
           value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
-      image: shortlink/operator:0.11.0-dev
+      image: shortlink/operator:0.12.0-dev
       imagePullPolicy: Never
       name: check
       resources:
@@ -323,8 +323,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: links-a
 rules: several
@@ -337,8 +337,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: links-b
 rules: several
@@ -351,8 +351,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator-leader-election
   namespace: shortlink-system
 rules: several
@@ -365,8 +365,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: links-a
 roleRef:
@@ -386,8 +386,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: links-b
 roleRef:
@@ -407,8 +407,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator-leader-election
   namespace: shortlink-system
 roleRef:
@@ -428,8 +428,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: shortlink-system
 spec:
@@ -451,7 +451,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: shortlink-operator
     app.kubernetes.io/part-of: shortlink
-    app.kubernetes.io/version: 0.11.0-dev
-    helm.sh/chart: shortlink-operator-0.11.0-dev
+    app.kubernetes.io/version: 0.12.0-dev
+    helm.sh/chart: shortlink-operator-0.12.0-dev
   name: shortlink-operator
   namespace: shortlink-system

@@ -56,7 +56,7 @@ function expectImport({ world, intent }: Turn, link: Link, url: string): void {
 /** Releases have different defaults, so the flags state both settings, unless the step chooses the newest form. */
 function importFlags(turn: Turn, keepsEdits: boolean | undefined): readonly string[] {
   const keepsAliases = turn.hasRelease('0.9') ? turn.flag('keepAliases') : undefined;
-  if (turn.hasRelease('unreleased') && turn.flag('byDefault'))
+  if (turn.hasRelease('0.11') && turn.flag('byDefault'))
     return [
       ...(keepsEdits === false ? ['--overwrite-edits'] : []),
       ...(keepsAliases === false ? ['--keep-aliases=false'] : []),

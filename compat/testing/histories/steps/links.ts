@@ -282,10 +282,10 @@ async function resetClicks(turn: Turn): Promise<void> {
 
 export const linkSteps = {
   createLink: { weight: 10, run: createLink },
-  createWithId: { weight: 3, since: 'unreleased', run: createWithId },
-  repeatCreate: { weight: 1, since: 'unreleased', run: repeatCreate },
-  changeId: { weight: 2, since: 'unreleased', run: changeId },
-  purgeOwn: { weight: 1, since: 'unreleased', run: purgeOwn },
+  createWithId: { weight: 3, since: '0.11', run: createWithId },
+  repeatCreate: { weight: 1, since: '0.11', run: repeatCreate },
+  changeId: { weight: 2, since: '0.11', run: changeId },
+  purgeOwn: { weight: 1, since: '0.11', run: purgeOwn },
   addAlias: { weight: 5, since: '0.8', run: addAlias },
   editLink: { weight: 3, run: editLink },
   turnIntoAlias: { weight: 1, since: '0.8', run: turnIntoAlias },
