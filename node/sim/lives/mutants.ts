@@ -177,7 +177,7 @@ export const lifeMutants: readonly LifeMutant[] = [
     episode: 'damageDisk',
     likelySeed: 1,
     source: [
-      { file: 'cli/object-store/rebuild-flags.ts', from: "config.backup.url !== ''", to: 'false' },
+      { file: 'cli/object-store/restore-flags.ts', from: "config.backup.url !== ''", to: 'false' },
       { file: 'engine/recovery/restore/plan-restore.ts', from: 'if (skipDamaged) return;', to: 'return;' },
     ],
   },

@@ -4,12 +4,12 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { CliError, exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { rebuildVolume } from '../../src/cli/commands/recovery/cluster-rebuild-volume.ts';
+import { restoreVolume } from '../../src/cli/commands/recovery/cluster-rebuild-volume.ts';
 import type { NodeVolume, VolumeRequest } from '../../src/cli/object-store/node-volume.ts';
 import type { BackupSummary } from '../../src/core/backup/backup-state.ts';
 import type { BackupStore } from '../../src/engine/cold/object-store/documents.ts';
-import { rebuildCluster } from '../../src/engine/recovery/restore/rebuild-cluster.ts';
-import type { RebuildContext } from '../../src/engine/recovery/restore/rebuild-context.ts';
+import { restoreCluster } from '../../src/engine/recovery/restore/restore-cluster.ts';
+import type { RestoreContext } from '../../src/engine/recovery/restore/restore-context.ts';
 import { previewRestore } from '../../src/engine/recovery/restore/restore-summary.ts';
 import { readIdentity } from '../../src/engine/storage/directory.ts';
 import { engineConfig } from '../../src/threads/engine/engine-settings.ts';
@@ -78,7 +78,7 @@ export async function runRestore(
     if (++requests >= (setting.killAtRequest ?? Infinity)) throw new Killed();
   };
   try {
-    await rebuildVolume([...flags, ...cluster.flagsOf(first, [first])], io, () => simulatedVolume(cluster, setting));
+    await restoreVolume([...flags, ...cluster.flagsOf(first, [first])], io, () => simulatedVolume(cluster, setting));
   } catch (error) {
     if (!(error instanceof CliError || error instanceof Killed)) throw error;
     exitCode = error instanceof Killed ? killedCode : exitCodes[error.exit].code;
@@ -108,7 +108,7 @@ function simulatedVolume(cluster: Installation, { source, killAtRequest }: Resto
     build: async (request) => {
       const disks = built.map(({ platter }) => new FakeDisk(platter));
       const options = { ...request, nodes, openVolumes: async () => disks };
-      const report = await rebuildCluster(contextOf(cluster, request, source), options);
+      const report = await restoreCluster(contextOf(cluster, request, source), options);
       for (const disk of disks) await disk.close();
       return report;
     },
@@ -123,7 +123,7 @@ function simulatedVolume(cluster: Installation, { source, killAtRequest }: Resto
   };
 }
 
-function contextOf(cluster: Installation, request: VolumeRequest, source: Store | undefined): RebuildContext {
+function contextOf(cluster: Installation, request: VolumeRequest, source: Store | undefined): RestoreContext {
   const { world } = cluster.options;
   const { objects, backups } = cluster.stores;
   const { clock, files } = defined(cluster.machines[0], 'the first machine');

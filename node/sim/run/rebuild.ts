@@ -3,7 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { checkpointPrefix, sequenceOfName } from '../../src/core/backup/backup-names.ts';
 import { shardOf } from '../../src/core/cluster/cluster-map.ts';
-import { rebuildCluster } from '../../src/engine/recovery/restore/rebuild-cluster.ts';
+import { restoreCluster } from '../../src/engine/recovery/restore/restore-cluster.ts';
 import { FakeDisk, FakePlatter } from '../disk/disk.ts';
 import { simulatedObjects } from '../process/process-objects.ts';
 import { simCodec } from '../process/sim-codec.ts';
@@ -74,7 +74,7 @@ export async function loseAndRebuild(
     const source = backup === undefined ? undefined : cluster.backups;
     const from = source === undefined ? store : { objects: simulatedObjects(world, source, user), codec: simCodec };
     const sleep = async (ms: number): Promise<void> => world.sleep(ms * 1000);
-    const { clusterId } = await rebuildCluster(
+    const { clusterId } = await restoreCluster(
       { from, to: store, clock, random, sleep, yieldThread: async () => {}, onProgress: () => {} },
       {
         cluster: undefined,

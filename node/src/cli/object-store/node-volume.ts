@@ -6,16 +6,16 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
 import type { Config } from '../../config/options.ts';
-import type { RebuildReport } from '../../engine/recovery/restore/rebuild-cluster.ts';
+import type { RestoreReport } from '../../engine/recovery/restore/restore-cluster.ts';
 import type { RestoreSummary } from '../../engine/recovery/restore/restore-summary.ts';
-import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
+import type { RestoreRequest } from '../../offline/restore-volumes.ts';
 import { StoreCorruptError, StoreFailedError } from '../../ports/kv-engine.ts';
 import { objectStoreProblem } from './object-store-flags.ts';
 
-export type VolumeRequest = Omit<RebuildRequest, 'nodes'>;
+export type VolumeRequest = Omit<RestoreRequest, 'nodes'>;
 
 export interface NodeVolume {
-  setAsideSalvaged(from: RebuildRequest['from']): Promise<void>;
+  setAsideSalvaged(from: RestoreRequest['from']): Promise<void>;
   holdsData(mayReplace: boolean): Promise<boolean>;
   /** Returns the node to which the volume belongs. This works even if its database is corrupt or in use. */
   nodeId(): NodeId | undefined;
@@ -23,7 +23,7 @@ export interface NodeVolume {
   finishInterrupted(): Promise<ClusterId | undefined>;
   preview(request: VolumeRequest): Promise<RestoreSummary>;
   /** Builds a new volume beside the current one. */
-  build(request: VolumeRequest): Promise<RebuildReport>;
+  build(request: VolumeRequest): Promise<RestoreReport>;
   /** Installs the new volume, and returns the directory to which the replaced data was moved, if any. */
   install(replaces: boolean): Promise<string | undefined>;
 }
@@ -50,14 +50,14 @@ export function volumeOnDisk(config: Config, io: Io): NodeVolume {
       return cluster;
     },
     preview: async (request) => {
-      const { previewRestoreAt } = await import('../../offline/cluster-rebuild.ts');
+      const { previewRestoreAt } = await import('../../offline/restore-volumes.ts');
       return previewRestoreAt({ ...request, nodes: [{ config, dataDir: work }] });
     },
     build: async (request) => {
-      const { rebuildClusterAt } = await import('../../offline/cluster-rebuild.ts');
+      const { restoreClusterAt } = await import('../../offline/restore-volumes.ts');
       rmSync(work, { recursive: true, force: true });
       mkdirSync(work, { recursive: true });
-      return rebuildClusterAt({ ...request, nodes: [{ config, dataDir: work }] });
+      return restoreClusterAt({ ...request, nodes: [{ config, dataDir: work }] });
     },
     install: async (replaces) => {
       const oldData = await vacate(dataDir, work, replaces);
@@ -77,7 +77,7 @@ function readNodeId(path: string): NodeId | undefined {
 }
 
 /** @throws CliError */
-async function setAsideSalvaged(dataDir: string, from: RebuildRequest['from'], io: Io): Promise<void> {
+async function setAsideSalvaged(dataDir: string, from: RestoreRequest['from'], io: Io): Promise<void> {
   const { setAsideSalvagedData } = await import('../../offline/salvaged-volume.ts');
   const directory = await setAsideSalvagedData(dataDir, from).catch((error: unknown) => {
     throw objectStoreProblem(error);

@@ -12,7 +12,7 @@ import type { EventQuery } from '../../services/admin/audit-log/events.ts';
 import { jsonRecords } from '../../services/records/json-records.ts';
 import { newRecordStore } from '../../services/records/records.ts';
 import type { ChunkClusterOptions } from '../cold/testing/chunk-cluster.ts';
-import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../recovery/restore/testing/restore-in-memory.ts';
 import { linearizable, ReshardingCluster, splitAt, timeout } from '../resharding/testing/resharding-cluster.ts';
 import { lowerLevel } from '../testing/lower-level.ts';
 
@@ -158,8 +158,8 @@ it.each([
   };
   const linksAt = async (atMs: number): Promise<number> => {
     const { nowMs } = chunks.cluster;
-    const context = { ...rebuildContext(chunks.bucket, nowMs), to: rebuildContext(new MemoryBucket(), nowMs).to };
-    return (await rebuildInMemory(context, 1, { copy: true, atMs })).report.links;
+    const context = { ...restoreContext(chunks.bucket, nowMs), to: restoreContext(new MemoryBucket(), nowMs).to };
+    return (await restoreInMemory(context, 1, { copy: true, atMs })).report.links;
   };
   const beforeMs = await write('before');
   await setClocks(cluster, aheadMs);
@@ -225,8 +225,8 @@ it('cursors miss no event across corrections, splits and restores (T-I2)', async
   await run(cluster);
   const { nowMs } = cluster.chunks.cluster;
   const bucket = new MemoryBucket();
-  const context = { ...rebuildContext(cluster.chunks.bucket, nowMs), to: rebuildContext(bucket, nowMs).to };
-  const { platters } = await rebuildInMemory(context, 1, { copy: true });
+  const context = { ...restoreContext(cluster.chunks.bucket, nowMs), to: restoreContext(bucket, nowMs).to };
+  const { platters } = await restoreInMemory(context, 1, { copy: true });
   const copy = await ReshardingCluster.start({ ...cold, bucket, platters, seed: 9 });
   copy.chunks.cluster.nowMs = nowMs;
   await copy.write(createLink('d'));

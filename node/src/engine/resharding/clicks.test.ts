@@ -19,7 +19,7 @@ import { linkSeries } from '../../services/shared/link-series.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 import { MetaMachine } from '../machines/meta-machine.ts';
 import { checkpointed, retire } from '../recovery/backup/testing/checkpoints.ts';
-import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../recovery/restore/testing/restore-in-memory.ts';
 import { linearizable, ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';
 
 const partition = 7;
@@ -115,7 +115,7 @@ test('a restore keeps folded and unfolded clicks, and does not revive purged one
   chunks.cluster.nowMs += 60_000;
   await checkpointed(chunks);
 
-  const { platters } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
+  const { platters } = await restoreInMemory(restoreContext(chunks.bucket, chunks.cluster.nowMs), 1);
   const restored = await ReshardingCluster.start({ bucket: chunks.bucket, platters });
   restored.chunks.cluster.nowMs = chunks.cluster.nowMs + 40 * 86_400_000;
   const { visit, fold, clicks, inSegments, reported } = clicksOn(restored);
@@ -175,7 +175,7 @@ test('a reset erases clicks in chunks, and survives a restore and a split', { ta
   chunks.cluster.nowMs += 60_000;
   await checkpointed(chunks);
 
-  const { platters } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
+  const { platters } = await restoreInMemory(restoreContext(chunks.bucket, chunks.cluster.nowMs), 1);
   const restored = await ReshardingCluster.start({ bucket: chunks.bucket, platters });
   await restored.complete(splitAt(1, 'm'));
   for (const link of reset) expect(await restored.read({ type: 'link', code: link.code })).toMatchObject({ link });

@@ -12,8 +12,8 @@ import { EventService } from '../../services/admin/audit-log/events.ts';
 import type { EventPage, EventQuery } from '../../services/admin/audit-log/events.ts';
 import { jsonRecords } from '../../services/records/json-records.ts';
 import { newRecordStore } from '../../services/records/records.ts';
-import type { RebuildOptions } from '../recovery/restore/rebuild-cluster.ts';
-import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
+import type { RestoreOptions } from '../recovery/restore/restore-cluster.ts';
+import { restoreContext, restoreInMemory } from '../recovery/restore/testing/restore-in-memory.ts';
 import { during } from '../testing/large-messages.ts';
 import { decodeList } from '../wire/shard-payload.ts';
 import { linearizable, ReshardingCluster, splitAt, timeout } from './testing/resharding-cluster.ts';
@@ -146,10 +146,10 @@ it('a restore from the object store or a backup keeps the events, and existing c
   }
   const { events, cursor } = await list(cluster);
   expect(events).toHaveLength(2);
-  const check = async (from: MemoryBucket, options: Partial<RebuildOptions>): Promise<void> => {
+  const check = async (from: MemoryBucket, options: Partial<RestoreOptions>): Promise<void> => {
     const [bucket, { nowMs }] = [new MemoryBucket(), chunks.cluster];
-    const context = { ...rebuildContext(from, nowMs), to: rebuildContext(bucket, nowMs).to };
-    const { platters } = await rebuildInMemory(context, 1, { ...options, copy: true });
+    const context = { ...restoreContext(from, nowMs), to: restoreContext(bucket, nowMs).to };
+    const { platters } = await restoreInMemory(context, 1, { ...options, copy: true });
     const copy = await ReshardingCluster.start({ ...hot, bucket, platters, seed: 9 });
     expect([(await list(copy)).events, await getRecords(copy)]).toEqual([events, kinds]);
     await copy.write(createLink('b'));

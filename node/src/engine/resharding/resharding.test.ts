@@ -24,7 +24,7 @@ import { newKvWriteMany } from '../../services/data/kv/write-many.ts';
 import { listAllStreams } from '../../services/data/streams/list-streams.ts';
 import { listAcrossShards } from '../../services/links/link-pages.ts';
 import { ClusterManifests } from '../recovery/backup/cluster-manifests.ts';
-import { rebuildContext, rebuildInMemory } from '../recovery/restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../recovery/restore/testing/restore-in-memory.ts';
 import { decodeList } from '../wire/shard-payload.ts';
 import { linearizable, splitAt, ReshardingCluster, timeout } from './testing/resharding-cluster.ts';
 
@@ -290,8 +290,8 @@ describe('the object store after a split', () => {
   async function rebuilt({ chunks }: ReshardingCluster): Promise<ReshardingCluster> {
     const bucket = new MemoryBucket();
     const nowMs = chunks.cluster.nowMs;
-    const context = { ...rebuildContext(chunks.bucket, nowMs), to: rebuildContext(bucket, nowMs).to };
-    const { platters } = await rebuildInMemory(context, 1, { copy: true });
+    const context = { ...restoreContext(chunks.bucket, nowMs), to: restoreContext(bucket, nowMs).to };
+    const { platters } = await restoreInMemory(context, 1, { copy: true });
     return ReshardingCluster.start({ ...withStore, bucket, platters, seed: 9 });
   }
 

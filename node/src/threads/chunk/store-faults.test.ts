@@ -14,7 +14,7 @@ import { ChunkCluster } from '../../engine/cold/testing/chunk-cluster.ts';
 import { addChunk, startBackupCluster } from '../../engine/recovery/backup/testing/backup-cluster.ts';
 import { keysOf, namesIn, putKey } from '../../engine/recovery/backup/testing/keys.ts';
 import { restoredValues, runFor } from '../../engine/recovery/history/testing/two-histories.ts';
-import { rebuildContext, rebuildInMemory } from '../../engine/recovery/restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../../engine/recovery/restore/testing/restore-in-memory.ts';
 import { during } from '../../engine/testing/large-messages.ts';
 import type { Timers } from '../../ports/clock.ts';
 import { callWithin } from '../../ports/deadline.ts';
@@ -169,18 +169,18 @@ describe.each(rows)('on a running cluster, if $operation $mode', (row) => {
     fault.isActive = true;
     // A node that restarts during the fault does not pass its safety check.
     defined(chunks.nodes[0], 'node').mayWrite = false;
-    const healthy = rebuildContext(chunks.bucket, chunks.cluster.nowMs);
+    const healthy = restoreContext(chunks.bucket, chunks.cluster.nowMs);
     const faulty = { ...healthy, from: fault.storeOn(chunks.bucket), to: fault.storeOn(chunks.bucket) };
     const sleep = async (durationMs: number) => runFor(chunks, durationMs);
-    await expect(rebuildInMemory({ ...faulty, sleep }, 1)).rejects.toThrow(
+    await expect(restoreInMemory({ ...faulty, sleep }, 1)).rejects.toThrow(
       new RegExp(`is still running|${cause.source}`),
     );
-    await expect(rebuildInMemory({ ...healthy, sleep }, 1)).rejects.toThrow('is still running');
+    await expect(restoreInMemory({ ...healthy, sleep }, 1)).rejects.toThrow('is still running');
     expect(chunks.objects('superseded-by')).toEqual([]);
 
-    const { platters } = await rebuildInMemory(faulty, 1).catch(async (error: unknown) => {
+    const { platters } = await restoreInMemory(faulty, 1).catch(async (error: unknown) => {
       if (!cause.test(String(error))) throw error;
-      return rebuildInMemory(healthy, 1);
+      return restoreInMemory(healthy, 1);
     });
     const restored = await ChunkCluster.start({ nodes: 1, bucket: chunks.bucket, platters });
     expect(await keysOf(restored)).toContain('x'.repeat(5000));

@@ -6,26 +6,26 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import type { RawValues } from '@shortlink/common/config/options.ts';
 import { options } from '../../../config/options.ts';
 import type { Config } from '../../../config/options.ts';
-import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';
-import { flagNames } from '../../../engine/recovery/restore/rebuild-context.ts';
-import type { SettingNames } from '../../../engine/recovery/restore/rebuild-context.ts';
+import type { RestoreReport } from '../../../engine/recovery/restore/restore-cluster.ts';
+import { flagNames } from '../../../engine/recovery/restore/restore-context.ts';
+import type { SettingNames } from '../../../engine/recovery/restore/restore-context.ts';
 import { configFlag, readNodeFlags } from '../../node-process/node-config.ts';
 import { bootstrapFields } from '../../object-store/bootstrap-fields.ts';
 import { warnOfMissingProtections } from '../../object-store/missing-protections.ts';
 import { volumeOnDisk } from '../../object-store/node-volume.ts';
 import type { NodeVolume } from '../../object-store/node-volume.ts';
-import { rebuildChoice, rebuildFlags } from '../../object-store/rebuild-flags.ts';
 import { unlessRejected } from '../../object-store/rejected-restore.ts';
+import { restoreChoice, restoreFlags } from '../../object-store/restore-flags.ts';
 import {
   contentsText,
   outcomeText,
   printProblems,
   reportDryRun,
-  runRebuild,
+  runRestore,
   shardTable,
   supersededParagraphs,
   warnOfRollback,
-} from '../../object-store/run-rebuild.ts';
+} from '../../object-store/run-restore.ts';
 
 const ownFlags = {
   config: configFlag,
@@ -36,7 +36,7 @@ const ownFlags = {
     check: (text: string) => (text === '' ? undefined : checkObjectStoreUrl(text)),
     help: 'The objectStore.url of the source cluster, or its backup.url with --backup. Defaults to this node’s.',
   },
-  ...rebuildFlags,
+  ...restoreFlags,
   discard: {
     kind: 'list',
     unit: 'ID',
@@ -67,7 +67,7 @@ export const clusterRebuildVolumeCommand: Command = {
   ],
   args: [],
   flags: { ...ownFlags, ...options },
-  invoke: async (argv, io) => rebuildVolume(argv, io, volumeOnDisk),
+  invoke: async (argv, io) => restoreVolume(argv, io, volumeOnDisk),
 };
 
 /** The operator passes a variable, because the image of an older release would reject the flag. */
@@ -81,7 +81,7 @@ function isPod({ env }: Io): boolean {
 }
 
 /** @throws CliError */
-export async function rebuildVolume(
+export async function restoreVolume(
   argv: readonly string[],
   io: Io,
   volumeOf: (config: Config, io: Io) => NodeVolume,
@@ -89,7 +89,7 @@ export async function rebuildVolume(
   const { flags, config } = readNodeFlags(ownFlags, argv, io);
   const { node, data } = config;
   const names = isPod(io) ? bootstrapFields : flagNames;
-  const choice = rebuildChoice(flags, sourceUrl(flags, config, names), config, names);
+  const choice = restoreChoice(flags, sourceUrl(flags, config, names), config, names);
   const volume = volumeOf(config, io);
   const isDryRun = flags['dry-run'];
   // An init container repeats its flags at every start, and on every node.
@@ -121,7 +121,7 @@ export async function rebuildVolume(
     policy: { shardReplicas: config.shards.replicas, reuseDeadCodes: config.links.reuseDeadCodes },
   };
   if (isDryRun) {
-    const summary = await runRebuild(io, async (output) => volume.preview({ ...request, ...output }), names);
+    const summary = await runRestore(io, async (output) => volume.preview({ ...request, ...output }), names);
     return io.out(reportDryRun(choice, summary, io));
   }
   // With --replace, the volume that an interrupted run left may be outdated, or come from another source.
@@ -131,7 +131,7 @@ export async function rebuildVolume(
   // Only the operator sets this variable.
   const resourceUid = io.env['RESTORE_RESOURCE_UID'];
   const report = await unlessRejected(data.dir, resourceUid, argv, async () =>
-    runRebuild(io, async (output) => volume.build({ ...request, ...output }), names),
+    runRestore(io, async (output) => volume.build({ ...request, ...output }), names),
   );
   const oldData = await volume.install(replaces);
   printProblems(report, io);
@@ -141,7 +141,7 @@ export async function rebuildVolume(
   io.out([outcome, ...details(report, warnings, oldData)].join('\n\n'));
 }
 
-function details(report: RebuildReport, warnings: readonly string[], oldData: string | undefined): readonly string[] {
+function details(report: RestoreReport, warnings: readonly string[], oldData: string | undefined): readonly string[] {
   return [
     contentsText(report),
     shardTable(report),

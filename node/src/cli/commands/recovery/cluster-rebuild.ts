@@ -10,7 +10,7 @@ import type { RawValues } from '@shortlink/common/config/options.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { variableOf } from '../../../config/load.ts';
 import type { ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
-import type { RebuildReport } from '../../../engine/recovery/restore/rebuild-cluster.ts';
+import type { RestoreReport } from '../../../engine/recovery/restore/restore-cluster.ts';
 import { devMaxNodes, sharesObjects } from '../../dev/layout.ts';
 import type { GivenOptions } from '../../dev/layout.ts';
 import { existingNodes, planNodes, savedConfig, writeNode } from '../../dev/node-directories.ts';
@@ -18,17 +18,17 @@ import type { PlannedNode } from '../../dev/node-directories.ts';
 import { readSettings } from '../../dev/read-settings.ts';
 import { settingsFlag } from '../../dev/settings-flag.ts';
 import { hasAuthentication, warnOfMissingProtections } from '../../object-store/missing-protections.ts';
-import { rebuildChoice, rebuildFlags } from '../../object-store/rebuild-flags.ts';
+import { restoreChoice, restoreFlags } from '../../object-store/restore-flags.ts';
 import {
   contentsText,
   outcomeText,
   printProblems,
   reportDryRun,
-  runRebuild,
+  runRestore,
   shardTable,
   supersededParagraphs,
   warnOfRollback,
-} from '../../object-store/run-rebuild.ts';
+} from '../../object-store/run-restore.ts';
 import { outputFlags, printResult } from '../../output/print-result.ts';
 
 const flags = {
@@ -55,7 +55,7 @@ const flags = {
     max: 65_035,
     help: 'Base port for the new nodes, as for shortlink dev.',
   },
-  ...rebuildFlags,
+  ...restoreFlags,
   set: settingsFlag(
     'Set an option on the new nodes. Can be repeated. Set objectStore.url to give the new cluster a different object store.',
   ),
@@ -103,22 +103,22 @@ export const clusterRebuildCommand = command({
       planNodes([], { data: values.data, indexes, basePort: values['base-port'], settings: options }, { ...io, env });
     const planned = plan(settings);
     const first = defined(planned[0], 'first node');
-    const choice = rebuildChoice(values, values.from, first.config);
+    const choice = restoreChoice(values, values.from, first.config);
     const work = join(values.data, workDirectory);
     const nodes = planned.map(({ name, config }) => ({ config, dataDir: join(work, name) }));
     const hasBackupChoice = values.copy || first.config.backup.url !== '' || settings.has('backup.url');
     const missingBackupFlag = hasBackupChoice ? undefined : '--set backup.url';
     const request = { ...choice, nodes, resumes: false, policy: policyOf(planned, settings), missingBackupFlag };
-    const { previewRestoreAt, rebuildClusterAt } = await import('../../../offline/cluster-rebuild.ts');
+    const { previewRestoreAt, restoreClusterAt } = await import('../../../offline/restore-volumes.ts');
     if (values['dry-run']) {
-      const summary = await runRebuild(io, async (output) => previewRestoreAt({ ...request, ...output }));
+      const summary = await runRestore(io, async (output) => previewRestoreAt({ ...request, ...output }));
       const text = reportDryRun(choice, summary, io);
       printResult(io, values.output, { dryRun: true, ...summary }, () => text);
       return;
     }
     rmSync(work, { recursive: true, force: true });
     mkdirSync(work, { recursive: true });
-    const report = await runRebuild(io, async (output) => rebuildClusterAt({ ...request, ...output }));
+    const report = await runRestore(io, async (output) => restoreClusterAt({ ...request, ...output }));
     const isChosen = settings.has('auth.adminTokenFile') || hasAuthentication(savedConfig(first, first.text));
     const needsToken = report.hadAuthentication && !isChosen;
     const final = needsToken ? plan(new Map([...settings, ['auth.adminTokenFile', adminTokenFile]])) : planned;
@@ -175,7 +175,7 @@ function policyOf([first]: readonly PlannedNode[], settings: GivenOptions): Part
 }
 
 function reportText(
-  report: RebuildReport & { readonly adminTokenFile: string | undefined },
+  report: RestoreReport & { readonly adminTokenFile: string | undefined },
   warnings: readonly string[],
   { data, nodes, at, backup, copy }: Values,
 ): string {

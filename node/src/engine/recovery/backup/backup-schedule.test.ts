@@ -9,7 +9,7 @@ import { getDocument } from '../../cold/object-store/documents.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, write } from '../../testing/engine-client.ts';
 import { hotRows } from '../restore/hot-rows.ts';
-import { rebuildContext } from '../restore/testing/rebuild-in-memory.ts';
+import { restoreContext } from '../restore/testing/restore-in-memory.ts';
 
 async function load(chunks: ChunkCluster, prefix: string, count: number): Promise<void> {
   for (let i = 0; i < count; i++)
@@ -22,7 +22,7 @@ async function checkpointed(chunks: ChunkCluster): Promise<void> {
 }
 
 async function document<K extends 'shard' | 'cluster' | 'checkpoint'>(chunks: ChunkCluster, kind: K, name: string) {
-  const { from } = rebuildContext(chunks.bucket, 0);
+  const { from } = restoreContext(chunks.bucket, 0);
   const clusterId = defined(name.split('/')[0], 'cluster');
   return defined(await getDocument(from, { kind, clusterId, name }), name);
 }
@@ -85,7 +85,7 @@ it('full checkpoints do not rewrite a sealed generation that is waiting for uplo
     const taken = await checkpoint(chunks);
     for (const { object, generation } of taken.parts) written.set(object.name, generation);
     let found = 0;
-    for await (const rows of hotRows(rebuildContext(chunks.bucket, 0).from, { generations: [] }, taken))
+    for await (const rows of hotRows(restoreContext(chunks.bucket, 0).from, { generations: [] }, taken))
       found += rows.filter(({ key }) => key[0] === namespaces.link).length;
     expect(found).toBe((i + 1) * links + i);
     expect(taken.garbage.filter(({ name }) => taken.parts.some(({ object }) => object.name === name))).toEqual([]);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the cluster restorable. Read `shard-backup.ts` next, and `../restore/rebuild-cluster.ts` for a restore.
+// Keeps the cluster restorable. Read `shard-backup.ts` next, and `../restore/restore-cluster.ts` for a restore.
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { BackgroundWork } from '../../cold/base/background-work.ts';

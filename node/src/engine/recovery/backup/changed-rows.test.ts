@@ -11,7 +11,7 @@ import { cursorPageBytes } from '../../../ports/kv-engine.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, write } from '../../testing/engine-client.ts';
 import { hotRows } from '../restore/hot-rows.ts';
-import { rebuildContext } from '../restore/testing/rebuild-in-memory.ts';
+import { restoreContext } from '../restore/testing/restore-in-memory.ts';
 import { checkpointed, newestCheckpoint } from './testing/checkpoints.ts';
 
 async function writeAll({ cluster }: ChunkCluster, commands: readonly Command[]): Promise<void> {
@@ -80,7 +80,7 @@ it('an incremental checkpoint across several generations contains the same rows 
   }
   const rowsNow = async (): Promise<string[]> => {
     const rows: string[] = [];
-    const { from } = rebuildContext(chunks.bucket, 0);
+    const { from } = restoreContext(chunks.bucket, 0);
     for await (const page of hotRows(from, { generations: [] }, await newestCheckpoint(chunks)))
       rows.push(...page.map(({ key, value }) => `${toHex(key)}=${toHex(value)}`));
     return rows;

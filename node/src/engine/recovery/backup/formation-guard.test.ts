@@ -7,7 +7,7 @@ import { zlibChunkCodec } from '../../../adapters/system/zlib-chunk-codec.ts';
 import { backupManifestName, clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
-import { rebuildContext } from '../restore/testing/rebuild-in-memory.ts';
+import { restoreContext } from '../restore/testing/restore-in-memory.ts';
 import { readBackupManifest } from './catalog.ts';
 import { newBackupGuard, newFormationGuard } from './formation-guard.ts';
 import { startBackupCluster } from './testing/backup-cluster.ts';
@@ -50,7 +50,7 @@ it('sends all requests concurrently, so that timeouts do not add up', async () =
 
 it('blocks formation if the backup store has a backup, even a damaged one, or cannot be read', async () => {
   const bucket = new MemoryBucket();
-  const guard = newBackupGuard('s3://backups', async () => rebuildContext(bucket, 0).from.objects, zlibChunkCodec);
+  const guard = newBackupGuard('s3://backups', async () => restoreContext(bucket, 0).from.objects, zlibChunkCodec);
   expect(await guard.rejectionReason()).toBeUndefined();
   bucket.put(backupManifestName('daily'), new Uint8Array(1), 0);
   expect((await guard.rejectionReason())?.message).toMatch(
@@ -65,7 +65,7 @@ it('blocks formation if the backup store has a backup, even a damaged one, or ca
 it('names the cluster of the newest backup, which a restore would use', { tags: ['integration'] }, async () => {
   const { bucket, run } = await startBackupCluster();
   await run('create', 'before');
-  const store = { objects: rebuildContext(bucket, 0).from.objects, codec: zlibChunkCodec };
+  const store = { objects: restoreContext(bucket, 0).from.objects, codec: zlibChunkCodec };
   const before = await readBackupManifest(store, 'before');
   assert(!(before instanceof Error), 'the backup must be readable');
   const restored = { ...before, clusterId, map: { ...before.map, clusterId }, name: 'later', jobId: before.jobId + 1 };

@@ -4,7 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
-import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../restore/testing/restore-in-memory.ts';
 import { checkpointWith, idleFor, rebuiltRows, retire } from './testing/checkpoints.ts';
 
 /**
@@ -34,10 +34,10 @@ describe.each(['changed', 'missing'] as const)('a shard manifest that is %s', (k
 
   it('makes a restore fail without marking the old cluster as superseded, unless skipDamaged is set', async () => {
     const { chunks, name } = await withManifest(kind);
-    const context = rebuildContext(chunks.bucket, chunks.cluster.nowMs);
-    await expect(rebuildInMemory(context, 1)).rejects.toThrow(name);
+    const context = restoreContext(chunks.bucket, chunks.cluster.nowMs);
+    await expect(restoreInMemory(context, 1)).rejects.toThrow(name);
     expect(chunks.objects('superseded-by')).toEqual([]);
-    const { report } = await rebuildInMemory(context, 1, { skipDamaged: true });
+    const { report } = await restoreInMemory(context, 1, { skipDamaged: true });
     expect(report).toMatchObject({ problems: [expect.stringContaining(name)], shards: [{ chunkSetVersion: 0 }] });
   });
 
@@ -94,14 +94,14 @@ it("a restore finds a checkpoint's shard manifest even if the object listing omi
   await retire(chunks);
   await checkpointWith(chunks, 'b');
   const newest = chunks.objects('/manifests/00000001/').at(-1);
-  const context = rebuildContext(chunks.bucket, chunks.cluster.nowMs);
+  const context = restoreContext(chunks.bucket, chunks.cluster.nowMs);
   const { objects } = context.from;
   const list = objects.list.bind(objects);
   vi.spyOn(objects, 'list').mockImplementation(async (...query) => {
     const page = await list(...query);
     return { ...page, objects: page.objects.filter(({ name }) => name !== newest) };
   });
-  const { report } = await rebuildInMemory(context, 1);
+  const { report } = await restoreInMemory(context, 1);
   expect(report).toMatchObject({ problems: [], shards: [{ chunkSetVersion: 1, checkpointRows: 1 }] });
 });
 

@@ -20,7 +20,7 @@ import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions, ChunkNode } from '../../cold/testing/chunk-cluster.ts';
 import { ReshardingCluster } from '../../resharding/testing/resharding-cluster.ts';
 import { keysOf, namesIn, putKey, restoreInto } from '../backup/testing/keys.ts';
-import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../restore/testing/restore-in-memory.ts';
 import {
   keep,
   noDeadline,
@@ -214,7 +214,7 @@ it('a restored cluster deletes the history that its source has saved, unless it 
     const kept = await keep(chunks);
     const saved = defined(kept.state === 'kept' ? kept.savedCluster : undefined, 'the saved history');
     const options = restoresSaved ? { cluster: saved, again: true, adopt: true } : {};
-    const { platters, report } = await rebuildInMemory(rebuildContext(bucket, chunks.cluster.nowMs), 1, options);
+    const { platters, report } = await restoreInMemory(restoreContext(bucket, chunks.cluster.nowMs), 1, options);
     const restored = await ChunkCluster.start({ nodes: 1, bucket, platters, work });
     restored.cluster.nowMs = chunks.cluster.nowMs + 3_600_000;
     await runFor(restored);
@@ -236,10 +236,10 @@ it('an interrupted command does not replace the saved history with what remains 
   const kept = await keep(chunks);
   const cluster = defined(kept.state === 'kept' ? kept.savedCluster : undefined, 'the saved history');
   expect(await restoredValues(bucket, { cluster })).toEqual(['shared', 'other']);
-  const beside = { ...rebuildContext(bucket, chunks.cluster.nowMs), sleep: async () => runFor(chunks) };
-  await expect(rebuildInMemory(beside, 1, { cluster })).rejects.toThrow('is still running');
+  const beside = { ...restoreContext(bucket, chunks.cluster.nowMs), sleep: async () => runFor(chunks) };
+  await expect(restoreInMemory(beside, 1, { cluster })).rejects.toThrow('is still running');
   // A real restore needs no --again, and supersedes the history that was kept by mistake.
-  const { report } = await rebuildInMemory(rebuildContext(bucket, chunks.cluster.nowMs), 1, { cluster });
+  const { report } = await restoreInMemory(restoreContext(bucket, chunks.cluster.nowMs), 1, { cluster });
   expect(report.superseded).toEqual([nodeOf(chunks).engine.volume.clusterId]);
 });
 

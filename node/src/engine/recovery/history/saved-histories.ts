@@ -29,7 +29,7 @@ import { hasManifest } from '../backup/find-clusters.ts';
 import { isSuperseded } from '../restore/choose-source.ts';
 import { readBackup } from '../restore/read-backup.ts';
 import type { StoredShard } from '../restore/read-backup.ts';
-import { RebuildError } from '../restore/rebuild-context.ts';
+import { RestoreError } from '../restore/restore-context.ts';
 
 const call = { timeoutMs: 20_000 };
 const sweepEveryMs = 60 * 60_000;
@@ -55,7 +55,7 @@ export async function saveOtherHistory(
   if ((await listSequence(context, clusterManifestPrefix(clusterId))).length > 0) return clusterId;
   if (context.window.lengthMs === 0) return undefined;
   const stored = await readBackup({ ...context, from: context, onProgress: () => {} }, own).catch((error: unknown) => {
-    if (!(error instanceof RebuildError)) throw error;
+    if (!(error instanceof RestoreError)) throw error;
   });
   if (stored === undefined) return undefined;
   const header = { version: documentVersion, clusterId, writtenAtMs: context.clock.nowMs() } as const;

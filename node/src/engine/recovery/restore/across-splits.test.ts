@@ -6,8 +6,8 @@ import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { splitAt, ReshardingCluster, timeout } from '../../resharding/testing/resharding-cluster.ts';
 import { create } from '../../testing/engine-client.ts';
 import { during } from '../../testing/large-messages.ts';
-import type { RebuildOptions } from './rebuild-cluster.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import type { RestoreOptions } from './restore-cluster.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 const hourMs = 3_600_000;
 const keys = ['a', 'z'].map((key) => utf8(key));
@@ -18,10 +18,10 @@ function put(key: Uint8Array, text: string): Command {
 }
 
 /** Restores a copy of the cluster. Returns an array with the copy's shard count, followed by the values of `keys`. */
-async function restored(from: MemoryBucket, nowMs: number, options: Partial<RebuildOptions>): Promise<unknown[]> {
+async function restored(from: MemoryBucket, nowMs: number, options: Partial<RestoreOptions>): Promise<unknown[]> {
   const bucket = new MemoryBucket();
-  const context = { ...rebuildContext(from, nowMs), to: rebuildContext(bucket, nowMs).to };
-  const { platters } = await rebuildInMemory(context, 1, { ...options, copy: true });
+  const context = { ...restoreContext(from, nowMs), to: restoreContext(bucket, nowMs).to };
+  const { platters } = await restoreInMemory(context, 1, { ...options, copy: true });
   const copy = await ReshardingCluster.start({ bucket, platters });
   const values: unknown[] = [copy.ids.length];
   for (const key of keys) {

@@ -7,7 +7,7 @@ import { dedup, kvPut, updateLink } from '../../../core/statemachine/testing/com
 import { appendStream } from '../../../core/statemachine/testing/stream-commands.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, readOne, write } from '../../testing/engine-client.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 const stream = '{hello}.log';
 
@@ -54,7 +54,7 @@ it('a transaction can update rows that are stored in chunks, and all of its chan
   ]);
   await old.until('a checkpoint', () => old.objects('/checkpoints/').length > before);
 
-  const { platters } = await rebuildInMemory(rebuildContext(old.bucket, old.cluster.nowMs, 7), 1, {});
+  const { platters } = await restoreInMemory(restoreContext(old.bucket, old.cluster.nowMs, 7), 1, {});
   const fresh = await ChunkCluster.start({ nodes: 1, bucket: old.bucket, platters });
   const [link, pair, log, former] = await stateOf(fresh);
   expect([link, log, former]).toEqual([state[0], state[2], state[3]]);

@@ -13,10 +13,10 @@ import { firstNameIn, namesIn } from '../backup/testing/keys.ts';
 import { countLinks } from './count-links.ts';
 import { latestBackupName } from './latest-backup.ts';
 import { readBackup } from './read-backup.ts';
-import type { RebuildOptions } from './rebuild-cluster.ts';
+import type { RestoreOptions } from './restore-cluster.ts';
 import { backedUpCluster } from './testing/backed-up-cluster.ts';
 import type { BackedUpCluster } from './testing/backed-up-cluster.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 let source: BackedUpCluster;
 
@@ -30,9 +30,9 @@ function copyOf(bucket: MemoryBucket, keeps: (name: string) => boolean = () => t
   return copy;
 }
 
-async function restore(from: MemoryBucket, to: MemoryBucket, options: Partial<RebuildOptions> = {}) {
+async function restore(from: MemoryBucket, to: MemoryBucket, options: Partial<RestoreOptions> = {}) {
   const { nowMs } = source.chunks.cluster;
-  return rebuildInMemory({ ...rebuildContext(from, nowMs), to: rebuildContext(to, nowMs).to }, 1, options);
+  return restoreInMemory({ ...restoreContext(from, nowMs), to: restoreContext(to, nowMs).to }, 1, options);
 }
 
 describe('--backup latest', () => {
@@ -40,9 +40,9 @@ describe('--backup latest', () => {
   type Made = readonly [name: string, rebuilt?: Rebuilt];
 
   async function latest(made: readonly Made[], cluster?: string): Promise<string | undefined> {
-    const manifest = await readBackupManifest(rebuildContext(source.backups, 0).from, 'first');
+    const manifest = await readBackupManifest(restoreContext(source.backups, 0).from, 'first');
     if (manifest instanceof Error) throw manifest;
-    const store = rebuildContext(new MemoryBucket(), 0).from;
+    const store = restoreContext(new MemoryBucket(), 0).from;
     for (const [name, rebuilt] of made) {
       const clusterId = name.slice(0, 1);
       const map = { ...manifest.map, clusterId, policy: { ...manifest.map.policy, rebuilt } };
@@ -77,7 +77,7 @@ describe('--backup latest', () => {
 
   it('ignores other files among the manifests, and finds nothing if the only manifest is damaged', async () => {
     const backups = copyOf(source.backups);
-    const store = rebuildContext(backups, 0).from;
+    const store = restoreContext(backups, 0).from;
     backups.put('backups/notes.txt', utf8('notes'), 0);
     expect(await latestBackupName(store, undefined)).toBe('first');
     backups.corrupt(backupManifestName('first'), 50);
@@ -96,7 +96,7 @@ describe('a restore', () => {
     const { report } = await restore(source.backups, new MemoryBucket(), { backup: 'first' });
     expect(report).toMatchObject({ links: 12, backupAtMs: expect.any(Number) });
     expect(report.linksAreEstimated).toBeUndefined();
-    const context = rebuildContext(source.chunks.bucket, 0);
+    const context = restoreContext(source.chunks.bucket, 0);
     const { shards } = await readBackup(context, source.clusterId);
     const count = await countLinks(context, shards, { copyTo: undefined, damaged: new Map() }, 5);
     expect(count).toEqual({ links: 13, linksAreEstimated: true });

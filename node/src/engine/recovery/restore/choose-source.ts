@@ -20,8 +20,8 @@ import { clustersIn, defaultSources, hasManifest, hasUploads } from '../backup/f
 import { markerName } from '../salvage/salvage-documents.ts';
 import { isRunning } from './liveness.ts';
 import type { NewNode } from './new-volumes.ts';
-import { RebuildError, SourceRunningError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import { RestoreError, SourceRunningError } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 const listTimeoutMs = 30_000;
 
@@ -31,13 +31,13 @@ export interface ChosenCluster {
   readonly others: readonly ClusterId[];
 }
 
-/** @throws RebuildError if the store contains nothing but the objects of a bulk load that has not finished. */
+/** @throws RestoreError if the store contains nothing but the objects of a bulk load that has not finished. */
 export async function assertNoUnfinishedImport(store: BackupStore): Promise<void> {
   const loading = await claimingCluster(store);
   // A load that has stored its cluster manifest is complete, even if it was killed before it released its claim.
   if (loading === undefined || (await listSequence(store, clusterManifestPrefix(loading))).length > 0) return;
   for await (const id of clustersIn(store.objects)) if (id !== loading) return;
-  throw new RebuildError(
+  throw new RestoreError(
     'the object store contains an unfinished import; wait for shortlink import --into to complete, or if it was ' +
       'killed, delete the contents of the store and import again',
   );
@@ -46,7 +46,7 @@ export async function assertNoUnfinishedImport(store: BackupStore): Promise<void
 /**
  * Returns the named cluster, or else the only one that has not been superseded. Among several of those, it returns
  * `backedUp`, the cluster of the latest backup, if that has also stored the last checkpoint.
- * @throws RebuildError
+ * @throws RestoreError
  */
 export async function chooseCluster(
   { objects, codec }: BackupStore,
@@ -71,7 +71,7 @@ export async function chooseCluster(
   if (last !== undefined && last === backedUp) return chosen(last);
   const summary = `the object store contains multiple clusters: ${matches.join(', ')}`;
   const lines = Array.from(timesMs, ([id, ms]) => describeCluster(id, ms));
-  throw new RebuildError((names) => [`${summary}; choose one with ${names.cluster}`, ...lines].join('\n'));
+  throw new RestoreError((names) => [`${summary}; choose one with ${names.cluster}`, ...lines].join('\n'));
 }
 
 async function lastCheckpointMs(store: BackupStore, clusterId: ClusterId): Promise<number> {
@@ -88,12 +88,12 @@ function describeCluster(clusterId: ClusterId, lastMs: number): string {
 }
 
 /** Returns an error that also says what the object store contains instead. */
-async function withContents(problem: string, objects: ObjectStore): Promise<RebuildError> {
+async function withContents(problem: string, objects: ObjectStore): Promise<RestoreError> {
   const ids: ClusterId[] = [];
   for await (const id of clustersIn(objects)) ids.push(id);
-  if (ids.length > 0) return new RebuildError(`${problem}; it contains ${ids.join(', ')}`);
+  if (ids.length > 0) return new RestoreError(`${problem}; it contains ${ids.join(', ')}`);
   const backups = await objects.list({ prefix: backupsPrefix, limit: 1 }, { timeoutMs: listTimeoutMs });
-  return new RebuildError((names) =>
+  return new RestoreError((names) =>
     backups.objects.length > 0
       ? `${problem}; this is a backup store, which contains backups; add ${names.backup} latest, or the name of one`
       : `${problem}; the object store contains no cluster manifest; check that the URL matches objectStore.url`,
@@ -103,11 +103,11 @@ async function withContents(problem: string, objects: ObjectStore): Promise<Rebu
 /**
  * Marks the old cluster as superseded, which stops the old cluster's uploads and deletions. Returns the new cluster's
  * ID. If an earlier restore did not finish, the ID that it chose is reused.
- * @throws RebuildError if the old cluster is running, or if an earlier restore has finished, or may have finished in
+ * @throws RestoreError if the old cluster is running, or if an earlier restore has finished, or may have finished in
  * another object store.
  */
 export async function supersedeCluster(
-  context: RebuildContext,
+  context: RestoreContext,
   clusterId: ClusterId,
   options: {
     readonly again: boolean;
@@ -127,13 +127,13 @@ export async function supersedeCluster(
   if (outcome === 'created') return by;
   const earlier = await supersededBy(from.objects, clusterId, (bytes) => from.codec.sha256Of(bytes));
   if (earlier === undefined)
-    throw new RebuildError(`${supersededName(clusterId)} was deleted in the meantime; try again`);
+    throw new RestoreError(`${supersededName(clusterId)} was deleted in the meantime; try again`);
   const isDone = earlier === 'unknown' || (await hasManifest(to.objects, earlier));
   const elsewhere = isDone ? undefined : await otherTarget(context, clusterId, earlier);
   if (!isDone && elsewhere === undefined) return earlier;
   if (options.again) return by;
   if (elsewhere !== undefined) {
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `a rebuild of cluster ${clusterId} as cluster ${earlier} was already started in ${elsewhere || `the ${names.from} object store`}: continue ` +
         `there, or rebuild ${clusterId} again with ${names.cluster} ${clusterId} ${names.again}`,
@@ -141,13 +141,13 @@ export async function supersedeCluster(
   }
   if (earlier !== 'unknown' && !(await hasUploads(to.objects, earlier))) {
     if (options.resumes && (await wasCreatedFor(options.nodes, to, earlier))) return by;
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `cluster ${clusterId} was already rebuilt as cluster ${earlier}, whose nodes have not uploaded anything ` +
         `yet: start them, or rebuild ${clusterId} again with ${names.cluster} ${clusterId} ${names.again}`,
     );
   }
-  throw new RebuildError(
+  throw new RestoreError(
     (names) =>
       `cluster ${clusterId} was already rebuilt as cluster ${earlier}; rebuild that cluster with ${names.cluster} ` +
       `${earlier}, or rebuild ${clusterId} again with ${names.again}`,
@@ -164,9 +164,9 @@ export async function needsAgain(store: BackupStore, clusterId: ClusterId): Prom
   return marker instanceof Error ? !(marker instanceof ObjectMissingError) : marker.wasNotRestored !== true;
 }
 
-/** @throws RebuildError */
+/** @throws RestoreError */
 async function assertStopped(
-  context: RebuildContext,
+  context: RestoreContext,
   clusterId: ClusterId,
   seen: readonly ClusterId[] = [],
 ): Promise<void> {
@@ -191,7 +191,7 @@ async function assertStopped(
  * if that store is unknown, or is also the target of this restore.
  */
 async function otherTarget(
-  { from, toUrl = '' }: RebuildContext,
+  { from, toUrl = '' }: RestoreContext,
   clusterId: ClusterId,
   earlier: ClusterId,
 ): Promise<string | undefined> {

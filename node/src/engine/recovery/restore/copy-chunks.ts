@@ -7,19 +7,19 @@ import type { Pacing } from '../../cold/object-store/paced-source.ts';
 import { damageIn, damageOfBytes } from '../backup/damage.ts';
 import { irreparableDamage, isReplaced, sourceOf } from './intact-copies.ts';
 import type { StoredCluster } from './read-backup.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import { RestoreError } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 /** The number of chunks copied concurrently. Each needs memory for two upload parts. */
 const parallelCopies = 4;
 const deleteTimeoutMs = 20_000;
 
 /** Returns the problem with a chunk that is lost. */
-type ChunkStep = (context: RebuildContext & Pacing, object: ChunkObject) => Promise<string | undefined>;
+type ChunkStep = (context: RestoreContext & Pacing, object: ChunkObject) => Promise<string | undefined>;
 
 /** Like `copyChunks`, but only reads the source. */
 export async function verifyChunks(
-  context: RebuildContext,
+  context: RestoreContext,
   stored: StoredCluster,
   skipDamaged: boolean,
 ): Promise<ReadonlyMap<string, string>> {
@@ -30,10 +30,10 @@ export async function verifyChunks(
  * Copies the old cluster's chunks to the prefix of `copyTo`, and verifies every byte of the copies. Copies left by an
  * earlier attempt are only verified. If `copyTo` is undefined, the chunks are verified and repaired in place.
  * @returns the names of the skipped chunks, with the reasons.
- * @throws RebuildError if chunks are damaged and `skipDamaged` is not set.
+ * @throws RestoreError if chunks are damaged and `skipDamaged` is not set.
  */
 export async function copyChunks(
-  context: RebuildContext,
+  context: RestoreContext,
   stored: StoredCluster,
   { copyTo, skipDamaged }: { readonly copyTo: ClusterId | undefined; readonly skipDamaged: boolean },
 ): Promise<ReadonlyMap<string, string>> {
@@ -44,7 +44,7 @@ export async function copyChunks(
 }
 
 async function eachChunk(
-  context: RebuildContext,
+  context: RestoreContext,
   { shards }: StoredCluster,
   { reads, skipDamaged }: { readonly reads: number; readonly skipDamaged: boolean },
   step: ChunkStep,
@@ -67,19 +67,19 @@ async function eachChunk(
   await Promise.all(Array.from({ length: Math.min(parallelCopies, objects.length) }, worker));
   if (damaged.size === 0 || skipDamaged) return damaged;
   const list = [...damaged].map(([name, problem]) => `\n${name}: ${problem}`).join('');
-  throw new RebuildError(
+  throw new RestoreError(
     (names) =>
       `${damaged.size} of ${objects.length} chunks are missing or corrupt; restore them from a copy of the bucket, ` +
       `or pass ${names.skipDamaged}, which loses their links and may allow deleted codes to be reused${list}`,
   );
 }
 
-async function verifyOne(context: RebuildContext & Pacing, object: ChunkObject): Promise<string | undefined> {
+async function verifyOne(context: RestoreContext & Pacing, object: ChunkObject): Promise<string | undefined> {
   return (await irreparableDamage({ ...context, ...context.from }, object))?.message;
 }
 
-/** @throws RebuildError if only the copy is damaged, because an intact chunk must not be skipped. */
-async function copyOne(context: RebuildContext & Pacing, object: ChunkObject, to: string): Promise<string | undefined> {
+/** @throws RestoreError if only the copy is damaged, because an intact chunk must not be skipped. */
+async function copyOne(context: RestoreContext & Pacing, object: ChunkObject, to: string): Promise<string | undefined> {
   const wasReplaced = isReplaced(context.from, object);
   const copying = await damageIn(async () => {
     if (wasReplaced) {
@@ -93,5 +93,5 @@ async function copyOne(context: RebuildContext & Pacing, object: ChunkObject, to
   if (ofSource !== undefined) return ofSource;
   if (!wasReplaced && isReplaced(context.from, object)) return copyOne(context, object, to);
   const advice = to === object.name ? 'try again' : `delete ${to} and try again`;
-  throw new RebuildError(`${object.name} is intact, but its copy is corrupt (${problem.message}): ${advice}`);
+  throw new RestoreError(`${object.name} is intact, but its copy is corrupt (${problem.message}): ${advice}`);
 }

@@ -5,7 +5,7 @@ import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { damageIn } from '../backup/damage.ts';
 import { openReader } from './hot-rows.ts';
 import type { StoredShard } from './read-backup.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { timeOf } from './restore-shard.ts';
 import { linkRange, newestRows, sourcesOf } from './stored-rows.ts';
 import type { Source, Target } from './stored-rows.ts';
@@ -22,7 +22,7 @@ export interface LinkCount {
 
 /** @throws ChunkCorruptError, ObjectMissingError, ObjectStoreError */
 export async function countLinks(
-  context: RebuildContext,
+  context: RestoreContext,
   shards: readonly StoredShard[],
   target: Target,
   rowsMax: number = exactRowsMax,

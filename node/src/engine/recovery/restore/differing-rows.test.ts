@@ -12,12 +12,12 @@ import { changedRecord } from './row-changes.ts';
 import { alignRows, tableRows } from './state-rows.ts';
 import type { AlignedRow, Span, StateRows } from './state-rows.ts';
 import type { Source } from './stored-rows.ts';
-import { rebuildContext } from './testing/rebuild-in-memory.ts';
+import { restoreContext } from './testing/restore-in-memory.ts';
 
 const tables = ['link', 'linkVisits'] as const;
 const allKeys: Span = { start: emptyBytes, end: undefined };
 const bucket = new MemoryBucket();
-const store = rebuildContext(bucket, 0).from;
+const store = restoreContext(bucket, 0).from;
 let objectCount = 0;
 
 function sourceOf(rows: readonly ChunkRow[]): Source {

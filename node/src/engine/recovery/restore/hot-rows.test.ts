@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { engineAt, readOne, write } from '../../testing/engine-client.ts';
 import { checkpointed, retire, watched } from '../backup/testing/checkpoints.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 it('if a merge has removed all chunks, a restore does not revive a deleted key from an old checkpoint part', async () => {
   const merges = { maxCandidates: 2, targetBytes: 1e6 };
@@ -24,7 +24,7 @@ it('if a merge has removed all chunks, a restore does not revive a deleted key f
   await chunks.until('a merge without outputs', () => watched(chunks).records.chunks.length === 0);
   cluster.nowMs += 60_000;
   await checkpointed(chunks);
-  const { platters } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs), 1);
+  const { platters } = await restoreInMemory(restoreContext(bucket, cluster.nowMs), 1);
   const { cluster: fresh } = await ChunkCluster.start({ nodes: 1, bucket, platters });
   expect(await readOne(fresh, engineAt(fresh, 0), { type: 'kvGet', key })).toMatchObject({ row: undefined });
 });

@@ -11,7 +11,7 @@ import type { DamagedObject } from '../../../core/backup/backup-state.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { readBackupManifest, readCatalog } from '../backup/catalog.ts';
 import type { Catalog } from '../backup/catalog.ts';
-import { RebuildError } from './rebuild-context.ts';
+import { RestoreError } from './restore-context.ts';
 
 export interface Latest {
   /** The candidates, newest first. */
@@ -40,7 +40,7 @@ export async function findLatest(
 /**
  * Returns the name of the newest backup of `cluster`, or of the only current cluster if none is named. Returns
  * undefined if there is no such backup.
- * @throws RebuildError if the choice is ambiguous, or ObjectStoreError.
+ * @throws RestoreError if the choice is ambiguous, or ObjectStoreError.
  */
 export async function latestBackupName(
   store: BackupStore,
@@ -51,21 +51,21 @@ export async function latestBackupName(
   if (heads.length > 1) throw ambiguity(heads, catalog);
   const name = heads[0]?.name;
   if (damaged === undefined) return name;
-  throw new RebuildError(
+  throw new RestoreError(
     `backup ${damaged.name} is damaged (${damaged.problem}) and may be the newest; the newest readable one is ${name}`,
   );
 }
 
-function ambiguity(heads: readonly BackupEntry[], catalog: Catalog): RebuildError {
+function ambiguity(heads: readonly BackupEntry[], catalog: Catalog): RestoreError {
   const list = heads.map((head) => describe(head, catalog)).join('');
   if (new Set(heads.map(({ clusterId }) => clusterId)).size < heads.length) {
-    return new RebuildError(
+    return new RestoreError(
       (names) =>
         `${heads.length} histories have backups here, because volumes were cloned or reverted; pass a name to ` +
         `${names.backup}, and compare them first with --dry-run:${list}`,
     );
   }
-  return new RebuildError(
+  return new RestoreError(
     (names) =>
       `${heads.length} clusters have backups here, and the newest backup may not be the one that you need; ` +
       `choose a cluster with ${names.cluster}, or pass a name to ${names.backup}:${list}`,

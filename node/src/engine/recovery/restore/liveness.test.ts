@@ -7,13 +7,13 @@ import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { putKey } from '../backup/testing/keys.ts';
 import { keep, pausesOf, restoredValues, runFor } from '../history/testing/two-histories.ts';
 import { announceLiveness } from './liveness.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { backedUpCluster } from './testing/backed-up-cluster.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 /** Returns the context of a restore during whose waits the cluster runs. */
-function beside(chunks: ChunkCluster): RebuildContext {
-  return { ...rebuildContext(chunks.bucket, chunks.cluster.nowMs), sleep: async (ms) => runFor(chunks, ms) };
+function beside(chunks: ChunkCluster): RestoreContext {
+  return { ...restoreContext(chunks.bucket, chunks.cluster.nowMs), sleep: async (ms) => runFor(chunks, ms) };
 }
 
 async function idleCluster(): Promise<ChunkCluster> {
@@ -26,15 +26,15 @@ async function idleCluster(): Promise<ChunkCluster> {
 it('a restore does not supersede an idle cluster, but ignores a survivor without a quorum (M-I14)', async () => {
   const chunks = await idleCluster();
   const before = chunks.objects('');
-  await expect(rebuildInMemory(beside(chunks), 1)).rejects.toThrow('is still running');
-  await expect(rebuildInMemory(beside(chunks), 1, { again: true, adopt: true })).rejects.toThrow('is still running');
+  await expect(restoreInMemory(beside(chunks), 1)).rejects.toThrow('is still running');
+  await expect(restoreInMemory(beside(chunks), 1, { again: true, adopt: true })).rejects.toThrow('is still running');
   expect(chunks.objects('')).toEqual(before);
   for (const i of [1, 2]) {
     defined(chunks.nodes[i], 'node').isUnavailable = true;
     await chunks.cluster.stop(i);
   }
   await runFor(chunks);
-  await rebuildInMemory(beside(chunks), 1);
+  await restoreInMemory(beside(chunks), 1);
   expect(chunks.objects('superseded-by')).toHaveLength(1);
 });
 
@@ -47,18 +47,18 @@ it('a cluster that ignores the probe is detected by its checkpoints', async () =
   await runFor(chunks);
   await announceLiveness(context.from, defined(chunks.nodes[0]?.engine.volume.clusterId, 'cluster ID'), 1000);
   await putKey(chunks, 0, 'first');
-  await expect(rebuildInMemory(context, 1)).rejects.toThrow('is still running');
+  await expect(restoreInMemory(context, 1)).rejects.toThrow('is still running');
 });
 
 it('a backup is not restored into the object store of its running cluster', async () => {
   const { chunks, backups } = await backedUpCluster();
-  const context = { ...beside(chunks), from: rebuildContext(backups, chunks.cluster.nowMs).from };
-  await expect(rebuildInMemory(context, 1, { backup: 'first' })).rejects.toThrow('is still running');
+  const context = { ...beside(chunks), from: restoreContext(backups, chunks.cluster.nowMs).from };
+  await expect(restoreInMemory(context, 1, { backup: 'first' })).rejects.toThrow('is still running');
 });
 
 it('a cluster that was taken over can be kept, which supersedes the restored one', async () => {
   const chunks = await idleCluster();
-  const { platters, report } = await rebuildInMemory(beside(chunks), 1, { takeOver: true });
+  const { platters, report } = await restoreInMemory(beside(chunks), 1, { takeOver: true });
   const restored = await ChunkCluster.start({ nodes: 1, bucket: chunks.bucket, platters });
   await putKey(chunks, 1, 'later');
   for (const one of [chunks, restored]) await runFor(one);

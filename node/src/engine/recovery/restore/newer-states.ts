@@ -20,10 +20,10 @@ import { readLatest } from './plan-restore.ts';
 import type { RestorePlan, SourceOptions } from './plan-restore.ts';
 import { assertSupported, missingData, readMap } from './read-backup.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
 import { readRelatedBackups } from './related-backups.ts';
 import type { RelatedBackups } from './related-backups.ts';
+import { RestoreError } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 import type { StateRows } from './state-rows.ts';
 import { digestOf, sourcesOf } from './stored-rows.ts';
 import type { Source } from './stored-rows.ts';
@@ -58,7 +58,7 @@ export class NewerStates {
     this.#options = options;
   }
 
-  /** Returns the states, oldest first. @throws RebuildError if one is unreadable and the user has not accepted that. */
+  /** Returns the states, oldest first. @throws RestoreError if one is unreadable and the user has not accepted that. */
   async read(plan: RestorePlan): Promise<readonly NewerState[]> {
     if (this.#options.exact === true) return [];
     return comparing(async () => {
@@ -149,7 +149,7 @@ export class NewerStates {
  * Returns the clusters in `context.from` that continue the restored one. A bucket that others share may deny access to
  * its list of clusters, or to their objects, so the `superseded-by` markers are followed too.
  */
-async function relatedClusters(context: RebuildContext, restored: ClusterMap): Promise<ReadonlySet<ClusterId>> {
+async function relatedClusters(context: RestoreContext, restored: ClusterMap): Promise<ReadonlySet<ClusterId>> {
   const related = await successorsOf(context.from, restored.clusterId);
   try {
     for await (const id of clustersIn(context.from.objects)) {
@@ -220,8 +220,8 @@ function continues(map: ClusterMap, restored: ClusterMap): boolean {
   return !isCopy && origin === rebuiltOf(restored).origin && count >= rebuiltOf(restored).count;
 }
 
-function damagedState(clusterId: ClusterId, problems: readonly string[]): RebuildError {
-  return new RebuildError(
+function damagedState(clusterId: ClusterId, problems: readonly string[]): RestoreError {
+  return new RestoreError(
     (names) =>
       `a newer state of cluster ${clusterId} is damaged, so the restore cannot tell which access was withdrawn there. Pass ` +
       `${names.skipDamaged} to compare with what remains of it, or ${names.exact} to restore without a comparison, ` +
@@ -229,13 +229,13 @@ function damagedState(clusterId: ClusterId, problems: readonly string[]): Rebuil
   );
 }
 
-/** Runs a step of the comparison. @throws RebuildError, which names the way to restore without it */
+/** Runs a step of the comparison. @throws RestoreError, which names the way to restore without it */
 export async function comparing<T>(step: () => Promise<T>): Promise<T> {
   try {
     return await step();
   } catch (error) {
     if (!(isDamage(error) || error instanceof ObjectStoreError || error instanceof DecodeError)) throw error;
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `the restore cannot tell which access was withdrawn after the restored state: ${error.message}\nTry again, or pass ` +
         `${names.exact} to restore without a comparison, which revives revoked keys and purged links`,
@@ -249,7 +249,7 @@ export async function unlessUnreadable<T>(read: () => Promise<T>): Promise<T | u
   try {
     return await read();
   } catch (error) {
-    if (isDamage(error) || error instanceof ObjectStoreError || error instanceof RebuildError) return undefined;
+    if (isDamage(error) || error instanceof ObjectStoreError || error instanceof RestoreError) return undefined;
     throw error;
   }
 }

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, read, write } from '../../testing/engine-client.ts';
 import { checkpointWith } from '../backup/testing/checkpoints.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 /**
  * Starts a cluster in which a chunk holds the links `cold0`, `cold1` and so on, and a checkpoint holds the link `hot`.
@@ -20,14 +20,14 @@ async function oldCluster(): Promise<ChunkCluster> {
 // docs/reference/restore-rules.md tells operators to delete the old cluster's checkpoints.
 it('after a restore with `adopt`, the old checkpoints can be deleted once the new cluster has a checkpoint', async () => {
   const { bucket, cluster } = await oldCluster();
-  const { platters, report } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
+  const { platters, report } = await restoreInMemory(restoreContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
   const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters, sealAfterBytes: 1e9 });
   await fresh.until(
     'a checkpoint of the new cluster',
     () => fresh.objects(`${report.clusterId}/checkpoints/`).length > 0,
   );
   for (const name of fresh.objects(`${report.from}/checkpoint`)) bucket.delete(name);
-  const again = await rebuildInMemory(rebuildContext(bucket, fresh.cluster.nowMs, 2), 1);
+  const again = await restoreInMemory(restoreContext(bucket, fresh.cluster.nowMs, 2), 1);
   expect(again.report).toMatchObject({ from: report.clusterId, problems: [], damaged: [] });
   const third = await ChunkCluster.start({ nodes: 1, bucket, platters: again.platters });
   for (const code of ['cold0', 'hot'])
@@ -42,15 +42,15 @@ it.each([{ adopt: false }, { adopt: true }])(
     const bytes = defined(old.bucket.get(name), name);
     old.bucket.delete(name);
     old.bucket.put(name, bytes.subarray(0, -1), 0);
-    const context = rebuildContext(old.bucket, old.cluster.nowMs);
-    const { report } = await rebuildInMemory(context, 1, { adopt, skipDamaged: true });
+    const context = restoreContext(old.bucket, old.cluster.nowMs);
+    const { report } = await restoreInMemory(context, 1, { adopt, skipDamaged: true });
     expect(report.damaged).toMatchObject([{ name }]);
   },
 );
 
 it('a restored cluster reports the loss of an adopted chunk within an hour', async () => {
   const { bucket, cluster } = await oldCluster();
-  const { platters, report } = await rebuildInMemory(rebuildContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
+  const { platters, report } = await restoreInMemory(restoreContext(bucket, cluster.nowMs, 1), 1, { adopt: true });
   const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters, sealAfterBytes: 1e9 });
   const { driver } = defined(fresh.nodes[0], 'node');
   const chunks = () => driver.watch.latest.flatMap(({ records }) => records.chunks);

@@ -14,9 +14,9 @@ import { assertConsent, readLatest } from './plan-restore.ts';
 import type { RestorePlan, SourceOptions } from './plan-restore.ts';
 import { readNewestRevision } from './read-backup.ts';
 import type { StoredCluster } from './read-backup.ts';
-import { highestRebuildCount } from './read-named-backup.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import { highestRestoreCount } from './read-named-backup.ts';
+import { RestoreError } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 export interface Source {
   readonly backup: StoredCluster;
@@ -25,7 +25,7 @@ export interface Source {
   /** The highest revision that the old cluster may have assigned, including in writes after the restored state. */
   readonly usedRevision: Revision;
   /** The highest restore count in the backup store. */
-  readonly rebuildsInBackups?: number;
+  readonly restoresInBackups?: number;
 }
 
 /**
@@ -39,7 +39,7 @@ const revisionsPerSecond = 2 ** 16;
  */
 const fullRateSeconds = 365 * 86_400;
 
-/** @throws RebuildError, ObjectStoreError */
+/** @throws RestoreError, ObjectStoreError */
 export async function openSource(plan: RestorePlan, options: SourceOptions): Promise<Source> {
   if (plan.named !== undefined) return openBackup(plan, plan.named, options);
   const { context, stored } = plan;
@@ -59,7 +59,7 @@ async function openBackup(
   manifest: BackupManifest,
   options: SourceOptions,
 ): Promise<Source> {
-  const rebuildsInBackups = await highestRebuildCount(context, manifest);
+  const restoresInBackups = await highestRestoreCount(context, manifest);
   // The backup store is read-only here, so write the `superseded-by` marker to the new cluster's object store. If the
   // old cluster's object store still exists, the new cluster most likely uses that same store.
   const target = { ...context, from: context.to, toUrl: undefined };
@@ -69,17 +69,17 @@ async function openBackup(
   const ageSeconds = Math.ceil(Math.max(0, context.clock.nowMs() - manifest.startedAtMs) / 1000);
   const revision = Math.max(...manifest.shards.map(({ checkpoint }) => checkpoint.revision));
   const usedRevision = revision + Math.min(ageSeconds, fullRateSeconds) * revisionsPerSecond + ageSeconds;
-  return { backup, clusterId, usedRevision, rebuildsInBackups };
+  return { backup, clusterId, usedRevision, restoresInBackups };
 }
 
 /**
  * Chooses the ID of a copied cluster, and records it in the copy's object store.
- * @throws RebuildError if another cluster uses that store.
+ * @throws RestoreError if another cluster uses that store.
  */
-async function claimCopy({ to, random, clock }: RebuildContext, from: ClusterId): Promise<ClusterId> {
+async function claimCopy({ to, random, clock }: RestoreContext, from: ClusterId): Promise<ClusterId> {
   for await (const other of clustersIn(to.objects)) {
     if (other !== from && !(await hasUploads(to.objects, other))) continue;
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `${names.copy} requires an object store of its own, but objectStore.url contains cluster ${other}; choose another prefix`,
     );

@@ -10,7 +10,7 @@ import { countLinks } from './count-links.ts';
 import type { LinkCount } from './count-links.ts';
 import { shardsOfBackup, unlessUnreadable } from './newer-states.ts';
 import type { RestorePlan } from './plan-restore.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 /** The link count is absent if the backup cannot be read. */
 export interface OtherCluster extends Partial<LinkCount> {
@@ -49,7 +49,7 @@ export async function findOtherClusters({ context, stored, named }: RestorePlan)
   return found;
 }
 
-async function linksIn(context: RebuildContext, { name }: BackupEntry): Promise<LinkCount | undefined> {
+async function linksIn(context: RestoreContext, { name }: BackupEntry): Promise<LinkCount | undefined> {
   const manifest = await readBackupManifest(context.from, name);
   if (manifest instanceof Error) return undefined;
   return countLinks(context, shardsOfBackup(manifest), { copyTo: undefined, damaged: new Map() }, exactRowsMax);

@@ -14,11 +14,11 @@ import { firstNameIn, namesIn } from '../backup/testing/keys.ts';
 import { latestBackupName } from './latest-backup.ts';
 import { hasAllWrites, hasLaterWrites } from './other-backups.ts';
 import { readBackup, readMap } from './read-backup.ts';
-import type { RebuildOptions } from './rebuild-cluster.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreOptions } from './restore-cluster.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { previewRestore } from './restore-summary.ts';
 import { backedUpCluster } from './testing/backed-up-cluster.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 /** `earlier` is the object store with 12 links. The other two stores have 13. */
 let stores: Readonly<Record<'earlier' | 'objects' | 'backups', MemoryBucket>>;
@@ -51,12 +51,12 @@ function damaged(bucket: MemoryBucket, part: string): MemoryBucket {
   return copy;
 }
 
-function contextOf(objects: MemoryBucket, backups: MemoryBucket = stores.backups): RebuildContext {
-  return { ...rebuildContext(objects, nowMs), backups: rebuildContext(backups, nowMs).from };
+function contextOf(objects: MemoryBucket, backups: MemoryBucket = stores.backups): RestoreContext {
+  return { ...restoreContext(objects, nowMs), backups: restoreContext(backups, nowMs).from };
 }
 
-async function restore(context: RebuildContext, options: Partial<RebuildOptions> = {}) {
-  return (await rebuildInMemory(context, 1, options)).report;
+async function restore(context: RestoreContext, options: Partial<RestoreOptions> = {}) {
+  return (await restoreInMemory(context, 1, options)).report;
 }
 
 it.each([{}, { replaces: true }, { adopt: true }, { skipDamaged: true }])(
@@ -74,8 +74,8 @@ it.each([{}, { replaces: true }, { adopt: true }, { skipDamaged: true }])(
 );
 
 it('takes the damaged objects of a backup from the object store', async () => {
-  const { from } = rebuildContext(damaged(stores.backups, '.chunk'), nowMs);
-  const context = { ...rebuildContext(copyOf(stores.objects), nowMs), from };
+  const { from } = restoreContext(damaged(stores.backups, '.chunk'), nowMs);
+  const context = { ...restoreContext(copyOf(stores.objects), nowMs), from };
   expect(await restore(context, { backup: 'latest' })).toMatchObject({ links: 13, backup: 'second' });
 });
 
@@ -210,7 +210,7 @@ it('falls back to an older checkpoint with a warning while the backup store cann
 /** Adds the backup `other`, which is from another history with fewer writes. */
 async function withOtherHistory(domains?: readonly Domain[]): Promise<MemoryBucket> {
   const bucket = copyOf(stores.backups);
-  const store = rebuildContext(bucket, nowMs).from;
+  const store = restoreContext(bucket, nowMs).from;
   const first = await readBackupManifest(store, 'first');
   if (first instanceof Error) throw first;
   const lineage = [{ branch: 'other', number: 1, id: 'other' }];
@@ -240,7 +240,7 @@ it('begins with the backup store if neither store has anything to restore', asyn
 
 it('among several current clusters, chooses that of the latest backup only if it has the last checkpoint', async () => {
   const rivalId = 'eeeeeeee-eeee-4eee-8eee-eeeeeeeeeeee';
-  const withRival = (offsetMs: number): RebuildContext => {
+  const withRival = (offsetMs: number): RestoreContext => {
     const objects = copyOf(stores.objects);
     for (const { name, modifiedMs } of objects.list({ prefix: sourceId, limit: Infinity }).objects)
       objects.put(name.replace(sourceId, rivalId), defined(objects.get(name), name), modifiedMs + offsetMs);
@@ -251,7 +251,7 @@ it('among several current clusters, chooses that of the latest backup only if it
 });
 
 it('asks for the name of a backup, not for a cluster, if one cluster has two histories', async () => {
-  const store = rebuildContext(await withOtherHistory(), nowMs).from;
+  const store = restoreContext(await withOtherHistory(), nowMs).from;
   await expect(latestBackupName(store, undefined)).rejects.toThrow(/^2 histories .* pass a name to --backup/);
 });
 

@@ -32,8 +32,8 @@ import { readBackup } from './read-backup.ts';
 import type { StoredCluster } from './read-backup.ts';
 import { findBackup, readNamedBackup } from './read-named-backup.ts';
 import { withSalvaged } from './read-salvage.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext, SettingNames } from './rebuild-context.ts';
+import { RestoreError } from './restore-context.ts';
+import type { RestoreContext, SettingNames } from './restore-context.ts';
 
 export interface SourceOptions {
   /** The old cluster's ID. It may be undefined if the object store contains only one cluster. */
@@ -80,7 +80,7 @@ export interface SourceOptions {
 
 export interface RestorePlan {
   /** Its `from` is the chosen store, with the replacements of damaged objects. */
-  readonly context: RebuildContext;
+  readonly context: RestoreContext;
   readonly stored: StoredCluster;
   /** Set if the state is that of a backup. */
   readonly named?: BackupManifest;
@@ -90,10 +90,10 @@ export interface RestorePlan {
   readonly notes: readonly string[];
 }
 
-/** @throws RebuildError if the restore is impossible or needs the user's decision, or ObjectStoreError. */
-export async function planRestore(context: RebuildContext, options: SourceOptions): Promise<RestorePlan> {
+/** @throws RestoreError if the restore is impossible or needs the user's decision, or ObjectStoreError. */
+export async function planRestore(context: RestoreContext, options: SourceOptions): Promise<RestorePlan> {
   if (options.hasObjectStore === false && (options.backup !== undefined || options.copy === true))
-    throw new RebuildError((names) => `${names.backup} and ${names.copy} require objectStore.url for the new cluster`);
+    throw new RestoreError((names) => `${names.backup} and ${names.copy} require objectStore.url for the new cluster`);
   await assertNoUnfinishedImport(context.from);
   if (options.backup !== undefined) return planBackup(context, options.backup, options, []);
   // The backups are read first, because a running cluster stores a checkpoint before the backup that contains it.
@@ -114,30 +114,30 @@ export async function planRestore(context: RebuildContext, options: SourceOption
     const { problems } = plan.stored;
     return { ...plan, notes: [...plan.notes, ...notes, ...(problems.length > 0 ? hints : [])] };
   } catch (error) {
-    if (!(error instanceof RebuildError)) throw error;
+    if (!(error instanceof RestoreError)) throw error;
     const offers = (names: SettingNames): readonly string[] =>
       found.map((head) => `${names.backup} ${head.name} restores ${stateText(head)}`);
-    throw new RebuildError((names) => [error.explain(names), ...notes, ...hints, ...offers(names)].join('\n'), {
+    throw new RestoreError((names) => [error.explain(names), ...notes, ...hints, ...offers(names)].join('\n'), {
       cause: error,
     });
   }
 }
 
-function noBackupText({ backupsUrl }: RebuildContext): string {
+function noBackupText({ backupsUrl }: RestoreContext): string {
   return `backup.url${backupsUrl === undefined ? '' : ` ${backupsUrl}`} contains no backup that could be used`;
 }
 
 /** An empty object store is normal on a new machine, so the error begins with the backup store. */
-function withoutBackup(context: RebuildContext, heads: readonly BackupManifest[] | Error): RebuildError {
+function withoutBackup(context: RestoreContext, heads: readonly BackupManifest[] | Error): RestoreError {
   const cause =
     heads instanceof Error || context.backups === undefined
       ? `backup.url ${context.backupsUrl} cannot be read${heads instanceof Error ? `: ${heads.message}` : ''}`
       : `${noBackupText(context)}; check the URL, and that the backups were copied or mounted there`;
-  return new RebuildError(`there is nothing to restore: ${cause}\nobjectStore.url contains no cluster either`);
+  return new RestoreError(`there is nothing to restore: ${cause}\nobjectStore.url contains no cluster either`);
 }
 
 async function planObjectStore(
-  given: RebuildContext,
+  given: RestoreContext,
   options: SourceOptions,
   heads: readonly BackupManifest[],
 ): Promise<RestorePlan> {
@@ -165,7 +165,7 @@ async function planObjectStore(
   const isChosen = !choosesStore && options.cluster !== undefined;
   if (!isChosen && (hasOtherHistory || later.length > 0)) throw undecided(stored);
   if (options.hasObjectStore === false && stored.shards.some(({ manifest }) => manifest?.chunks[0] !== undefined))
-    throw new RebuildError(`cluster ${clusterId} has chunks, so the new cluster requires objectStore.url`);
+    throw new RestoreError(`cluster ${clusterId} has chunks, so the new cluster requires objectStore.url`);
   const damaged = await verifyIfNeeded(context, stored, options, atMs !== undefined || options.replaces === true);
   const hasDiverged = related.length > 1;
   const finding = hasDiverged ? `${related.length} histories` : 'a newer state';
@@ -176,7 +176,7 @@ async function planObjectStore(
 }
 
 async function planBackup(
-  given: RebuildContext,
+  given: RestoreContext,
   name: string,
   options: SourceOptions,
   notes: readonly string[],
@@ -193,8 +193,8 @@ function onlyClusterOf(heads: readonly BackupManifest[]): ClusterId | undefined 
   return heads.length === 1 ? heads[0]?.clusterId : undefined;
 }
 
-function besideOtherCluster(clusterId: ClusterId): RebuildError {
-  return new RebuildError(
+function besideOtherCluster(clusterId: ClusterId): RestoreError {
+  return new RestoreError(
     (names) =>
       `the backup store has backups of another cluster than ${clusterId}, which may be an installation that was started ` +
       `before they were copied here. Choose a backup with ${names.backup}, or pass ${names.cluster} ${clusterId} to restore the ` +
@@ -202,28 +202,28 @@ function besideOtherCluster(clusterId: ClusterId): RebuildError {
   );
 }
 
-function undecided({ map, problems }: StoredCluster): RebuildError {
+function undecided({ map, problems }: StoredCluster): RestoreError {
   const message = (names: SettingNames): string =>
     'the backup store has writes that the object store lacks, as after a volume was damaged, cloned or reverted. To keep ' +
     `the data that was last running here, pass objectStore.url to ${names.from}, and add ${names.cluster} ${map.clusterId}. ` +
     `Choosing another history with ${names.backup} discards that data. Compare them first with --dry-run`;
-  return new RebuildError((names) => [message(names), ...problems].join('\n'));
+  return new RestoreError((names) => [message(names), ...problems].join('\n'));
 }
 
-export async function readLatest(context: RebuildContext, clusterId: ClusterId): Promise<StoredCluster> {
+export async function readLatest(context: RestoreContext, clusterId: ClusterId): Promise<StoredCluster> {
   return withSalvaged(context, await readBackup(context, clusterId));
 }
 
-async function hasCluster({ from }: RebuildContext, cluster: ClusterId | undefined): Promise<boolean> {
+async function hasCluster({ from }: RestoreContext, cluster: ClusterId | undefined): Promise<boolean> {
   if (cluster !== undefined) return hasManifest(from.objects, cluster);
   return (await clustersIn(from.objects).next()).done !== true;
 }
 
 function withSpares(
-  context: RebuildContext,
+  context: RestoreContext,
   otherStore: Place | undefined,
   manifests?: Spares['manifests'],
-): RebuildContext {
+): RestoreContext {
   const places = [otherStore, context.chunkCopies && placeOnVolume(context.chunkCopies)].filter(
     (one) => one !== undefined,
   );
@@ -235,7 +235,7 @@ function withSpares(
  * beforehand, because it stays superseded when the restore later fails.
  */
 async function verifyIfNeeded(
-  context: RebuildContext,
+  context: RestoreContext,
   stored: StoredCluster,
   { copy = false, skipDamaged, isDryRun = false }: SourceOptions,
   mayBeUsable: boolean,
@@ -246,12 +246,12 @@ async function verifyIfNeeded(
 /**
  * Guards against choosing a recently restored cluster that has uploaded little, while the object store still holds the
  * complete original.
- * @throws RebuildError if a shard is incomplete and there are other clusters to choose from.
+ * @throws RestoreError if a shard is incomplete and there are other clusters to choose from.
  */
 function assertComplete({ shards }: StoredCluster, clusterId: ClusterId, others: readonly ClusterId[]): void {
   const incomplete = shards.find(({ manifest, checkpoint }) => manifest === undefined || checkpoint === undefined);
   if (incomplete === undefined || others.length === 0) return;
-  throw new RebuildError(
+  throw new RestoreError(
     (names) =>
       `cluster ${clusterId} has no usable checkpoint for shard ${incomplete.info.id}, and the object store also ` +
       `contains ${others.join(', ')}: choose one with ${names.cluster}, and add ${names.again} if it was rebuilt before`,
@@ -260,17 +260,17 @@ function assertComplete({ shards }: StoredCluster, clusterId: ClusterId, others:
 
 /**
  * `later` lists the backups with writes that the state lacks.
- * @throws RebuildError if restoring the state loses data that the user has not agreed to lose.
+ * @throws RestoreError if restoring the state loses data that the user has not agreed to lose.
  */
 export async function assertConsent(
-  context: RebuildContext,
+  context: RestoreContext,
   { map, shards, lostManifests, problems }: StoredCluster,
   { skipDamaged }: SourceOptions,
   later: readonly BackupManifest[] = [],
 ): Promise<void> {
   if (skipDamaged) return;
   if (lostManifests.length > 0) {
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `shard manifests are missing or corrupt; restore them from a copy of the bucket, or pass ${names.skipDamaged} to ` +
         `use older ones, which loses later writes and undoes later deletes\n${lostManifests.join('\n')}`,
@@ -278,7 +278,7 @@ export async function assertConsent(
   }
   for (const { info } of shards.filter(({ checkpoint }) => checkpoint === undefined)) {
     if (later.length === 0 && (await isNewShard(context, map, info))) continue;
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `the checkpoints of shard ${info.id} are missing or corrupt; restore a backup, or pass ${names.skipDamaged}, which ` +
         `loses all of its rows that were not yet in a chunk and allows their codes to be reused\n${problems.join('\n')}`,
@@ -290,7 +290,7 @@ export async function assertConsent(
  * Returns whether nothing shows that a shard had data. Even a manifest without rows is such evidence, because the first
  * checkpoint follows it at once, and writes do not update it.
  */
-async function isNewShard({ from }: RebuildContext, map: ClusterMap, shard: ShardInfo): Promise<boolean> {
+async function isNewShard({ from }: RestoreContext, map: ClusterMap, shard: ShardInfo): Promise<boolean> {
   const hasInheritedRows = map.policy.rebuilt !== undefined || shard.predecessors !== undefined;
   if (hasInheritedRows) return false;
   for (const prefixOf of [shardManifestPrefix, checkpointPrefix, checkpointRowsPrefix, chunkPrefix])

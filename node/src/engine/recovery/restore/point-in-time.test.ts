@@ -6,7 +6,7 @@ import { SimRandom } from '../../../../sim/world/sim-random.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
 import { keyCount, keysOf, namesIn, putKey, restoreInto } from '../backup/testing/keys.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 const hourMs = 3_600_000;
 const window = { lengthMs: 24 * hourMs, graceMs: hourMs, sweepEveryMs: hourMs };
@@ -104,7 +104,7 @@ describe('point-in-time restore within the retention window (M-I9)', () => {
     await settle(chunks);
     expect(namesIn(chunks.bucket).length).toBeGreaterThan(before.length);
     expect(chunks.nodes[0]?.failures).toEqual([]);
-    await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1, { atMs });
+    await restoreInMemory(restoreContext(chunks.bucket, chunks.cluster.nowMs), 1, { atMs });
     expect(chunks.objects('superseded-by')).toHaveLength(1);
   });
 });
@@ -114,11 +114,11 @@ it('if a cluster is restored twice, the second restored cluster does not reuse t
   const { bucket } = source;
   await putKey(source, 0, 'good');
   const atMs = await settle(source);
-  const { platters, report } = await rebuildInMemory(rebuildContext(bucket, atMs), 1, { atMs });
+  const { platters, report } = await restoreInMemory(restoreContext(bucket, atMs), 1, { atMs });
   const wrong = await ChunkCluster.start({ ...options, bucket, platters });
   const revision = await putKey(wrong, 0, 'written to the first restore');
   await settle(wrong);
-  const second = await rebuildInMemory(rebuildContext(bucket, atMs, 2), 1, { atMs, cluster: report.from, again: true });
+  const second = await restoreInMemory(restoreContext(bucket, atMs, 2), 1, { atMs, cluster: report.from, again: true });
   expect(second.report.shards[0]?.revision).toBeGreaterThan(revision);
 });
 
@@ -131,7 +131,7 @@ it('if a restore time is outside the retention window, the restore writes nothin
     await settle(chunks);
   }
   const { nowMs } = chunks.cluster;
-  const restore = async (atMs: number) => rebuildInMemory(rebuildContext(chunks.bucket, nowMs), 1, { atMs });
+  const restore = async (atMs: number) => restoreInMemory(restoreContext(chunks.bucket, nowMs), 1, { atMs });
   const range = new RegExp(`outside the retention window .* from (\\S+) to ${new Date(nowMs).toISOString()}`);
   await expect(restore(nowMs + 1)).rejects.toThrow(range);
   const since = range.exec(await restore(beganMs).then(() => '', String))?.[1] ?? '';
@@ -177,8 +177,8 @@ it("an interrupted restore with `copy` can be resumed, but the target cannot be 
   await expect(killed).rejects.toThrow('killed');
   const copied = namesIn(target, '/chunks/');
   expect(copied).not.toEqual([]);
-  const context = { ...rebuildContext(chunks.bucket, nowMs, 2), to: rebuildContext(target, nowMs).to };
-  await rebuildInMemory(context, 1, { copy: true });
+  const context = { ...restoreContext(chunks.bucket, nowMs, 2), to: restoreContext(target, nowMs).to };
+  await restoreInMemory(context, 1, { copy: true });
   expect(namesIn(target, '/chunks/')).toEqual(copied);
   await expect(restoreInto(chunks.bucket, nowMs, { copy: true }, chunks.bucket)).rejects.toThrow(
     /choose another prefix/,

@@ -4,12 +4,12 @@ import type { ClusterId } from '@shortlink/common/ids.ts';
 import { restorableSinceMs } from '../backup/restorable-range.ts';
 import { readBackup } from './read-backup.ts';
 import type { StoredCluster } from './read-backup.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { Explanation, RebuildContext } from './rebuild-context.ts';
+import { RestoreError } from './restore-context.ts';
+import type { Explanation, RestoreContext } from './restore-context.ts';
 
-/** @throws RebuildError if the time is outside the retention window, or ObjectStoreError. */
+/** @throws RestoreError if the time is outside the retention window, or ObjectStoreError. */
 export async function readAtTime(
-  context: RebuildContext,
+  context: RestoreContext,
   clusterId: ClusterId,
   { atMs, others }: { readonly atMs: number; readonly others: readonly ClusterId[] },
 ): Promise<StoredCluster> {
@@ -18,14 +18,14 @@ export async function readAtTime(
   const hint: Explanation = (names) =>
     others.length === 0 ? '' : `; for an earlier cluster (${others.join(', ')}), add ${names.cluster}`;
   if (sinceMs === undefined) {
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `cluster ${clusterId} has no retention window, which requires a backup.windowMs above 0; ` +
         `omit ${names.at} to restore its latest state${hint(names)}`,
     );
   }
   if (atMs < sinceMs || atMs > nowMs) {
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `${timeText(atMs)} is outside the retention window of cluster ${clusterId}: choose a time from ` +
         `${timeText(sinceMs)} to ${timeText(nowMs)}${hint(names)}`,
@@ -36,7 +36,7 @@ export async function readAtTime(
   const gap = stored.shards.find(({ checkpoint }) => checkpoint?.windowMs === undefined);
   if (gap === undefined) return stored;
   const details = stored.problems.map((problem) => `\n${problem}`).join('');
-  throw new RebuildError(
+  throw new RestoreError(
     `shard ${gap.info.id} has no usable checkpoint in the retention window at ${timeText(atMs)}; choose another time${details}`,
   );
 }

@@ -15,10 +15,10 @@ import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { getDocument } from '../../cold/object-store/documents.ts';
 import { sequenceOf } from '../backup/restorable-range.ts';
 import { irreparableDamage } from './intact-copies.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import { RestoreError } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
-type ReadContext = Pick<RebuildContext, 'from' | 'yieldThread'>;
+type ReadContext = Pick<RestoreContext, 'from' | 'yieldThread'>;
 
 /** A shard's data in the object store. */
 export interface StoredShard {
@@ -40,10 +40,10 @@ export interface StoredCluster {
 
 /**
  * Reads a cluster's newest undamaged backup from the object store, or the newest one written by `atMs`.
- * @throws RebuildError if there is no cluster map, or ObjectStoreError.
+ * @throws RestoreError if there is no cluster map, or ObjectStoreError.
  */
 export async function readBackup(
-  context: ReadContext & Pick<RebuildContext, 'onProgress'>,
+  context: ReadContext & Pick<RestoreContext, 'onProgress'>,
   clusterId: ClusterId,
   atMs?: number,
 ): Promise<StoredCluster> {
@@ -51,7 +51,7 @@ export async function readBackup(
   const manifest = await reader.newest('cluster', clusterManifestPrefix(clusterId));
   if (manifest === undefined) {
     const damage = reader.problems.map((problem) => `\n${problem}`).join('');
-    throw new RebuildError(`the object store contains no intact manifest for cluster ${clusterId}${damage}`);
+    throw new RestoreError(`the object store contains no intact manifest for cluster ${clusterId}${damage}`);
   }
   assertSupported(manifest.map);
   const shards: StoredShard[] = [];
@@ -62,14 +62,14 @@ export async function readBackup(
   return { map: manifest.map, shards, problems: reader.problems, lostManifests: [...reader.lostManifests] };
 }
 
-/** @throws RebuildError if the rows may use formats that this program does not support. */
+/** @throws RestoreError if the rows may use formats that this program does not support. */
 export function assertSupported(map: ClusterMap): void {
   const tooNew = levelRejection(levelOf(map), newestLevel);
-  if (tooNew !== undefined) throw new RebuildError(`this backup requires a newer release: ${tooNew}`);
+  if (tooNew !== undefined) throw new RestoreError(`this backup requires a newer release: ${tooNew}`);
 }
 
 /** Returns the highest revision in the newest documents of a cluster. @throws ObjectStoreError */
-export async function readNewestRevision(context: RebuildContext, clusterId: ClusterId): Promise<Revision> {
+export async function readNewestRevision(context: RestoreContext, clusterId: ClusterId): Promise<Revision> {
   const reader = new BackupReader(context, clusterId);
   let revision = 0;
   for (const { id } of (await readMap(context, clusterId))?.shards ?? []) {
@@ -81,7 +81,7 @@ export async function readNewestRevision(context: RebuildContext, clusterId: Clu
 }
 
 /** Returns the time of the newest checkpoint in `context.to` that has writes which a named backup lacks. */
-export async function newerCheckpointAtMs(context: RebuildContext, backup: StoredCluster): Promise<number | undefined> {
+export async function newerCheckpointAtMs(context: RestoreContext, backup: StoredCluster): Promise<number | undefined> {
   const { clusterId } = backup.map;
   const live = { ...context, from: context.to };
   const reader = new BackupReader(live, clusterId);
@@ -100,7 +100,7 @@ export async function newerCheckpointAtMs(context: RebuildContext, backup: Store
 }
 
 /** Returns the newest undamaged map of a cluster. @throws ObjectStoreError */
-export async function readMap(context: RebuildContext, clusterId: ClusterId): Promise<ClusterMap | undefined> {
+export async function readMap(context: RestoreContext, clusterId: ClusterId): Promise<ClusterMap | undefined> {
   return (await new BackupReader(context, clusterId).newest('cluster', clusterManifestPrefix(clusterId)))?.map;
 }
 

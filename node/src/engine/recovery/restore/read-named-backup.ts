@@ -12,14 +12,14 @@ import { irreparableDamage } from './intact-copies.ts';
 import { latestBackupName } from './latest-backup.ts';
 import { assertSupported } from './read-backup.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import { RestoreError } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 const namesShownMax = 40;
 
-/** @throws RebuildError, ObjectStoreError */
+/** @throws RestoreError, ObjectStoreError */
 export async function findBackup(
-  context: RebuildContext,
+  context: RestoreContext,
   name: string,
   cluster: ClusterId | undefined,
 ): Promise<BackupManifest> {
@@ -35,9 +35,9 @@ export async function findBackup(
   const what = isDamaged
     ? `backup ${wanted} is damaged (${manifest.message})`
     : `there is no backup ${name}${cluster === undefined ? '' : ` of cluster ${cluster}`}`;
-  if (lines.length > 0) throw new RebuildError(`${what}; choose one of these:${lines.join('')}`);
+  if (lines.length > 0) throw new RestoreError(`${what}; choose one of these:${lines.join('')}`);
   const hasCluster = (await clustersIn(context.from.objects).next()).done !== true;
-  throw new RebuildError((names) =>
+  throw new RestoreError((names) =>
     hasCluster
       ? `${what}; ${names.from} is the object store of a cluster: omit ${names.backup} to restore its latest state, or use its backup.url`
       : `${what}; check that ${names.from} is the backup.url, and in a versioned bucket, that no delete markers hide the backups ` +
@@ -47,10 +47,10 @@ export async function findBackup(
 
 /**
  * Verifies every byte of the backup's checkpoints. Its chunks are verified later, when they are copied.
- * @throws RebuildError if a checkpoint is damaged and `skipDamaged` is not set, or ObjectStoreError.
+ * @throws RestoreError if a checkpoint is damaged and `skipDamaged` is not set, or ObjectStoreError.
  */
 export async function readNamedBackup(
-  context: RebuildContext,
+  context: RestoreContext,
   { map, shards: backedUp }: BackupManifest,
   skipDamaged: boolean,
 ): Promise<StoredCluster> {
@@ -61,7 +61,7 @@ export async function readNamedBackup(
   for (const info of map.shards) {
     context.onProgress('shards read', shards.length, map.shards.length);
     const shard = backedUp.find(({ manifest }) => manifest.shard === info.id);
-    if (shard === undefined) throw new RebuildError(`the backup lacks shard ${info.id}; choose another one`);
+    if (shard === undefined) throw new RestoreError(`the backup lacks shard ${info.id}; choose another one`);
     const before = problems.length;
     for (const { object } of shard.checkpoint.parts) {
       const damage = await irreparableDamage(reading, object);
@@ -74,7 +74,7 @@ export async function readNamedBackup(
     });
   }
   if (problems.length === 0 || skipDamaged) return { map, shards, problems, lostManifests: [] };
-  throw new RebuildError(
+  throw new RestoreError(
     (names) =>
       `the backup is damaged; choose another one, or pass ${names.skipDamaged}, which loses the rows of these shards that ` +
       `were not yet in a chunk\n${problems.join('\n')}`,
@@ -84,7 +84,7 @@ export async function readNamedBackup(
 /**
  * Returns the highest restore count among the backups that descend from the same original cluster as the given backup.
  */
-export async function highestRebuildCount({ from }: RebuildContext, { map }: BackupManifest): Promise<number> {
+export async function highestRestoreCount({ from }: RestoreContext, { map }: BackupManifest): Promise<number> {
   const { origin } = rebuiltOf(map);
   let highest = 0;
   for await (const { manifest } of backupsIn(from, rejectionOrThrow)) {

@@ -15,7 +15,7 @@ import {
 import type { SalvagedReplica, SalvageMarker, SalvageStore } from '../salvage/salvage-documents.ts';
 import { missingData } from './read-backup.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 const advice = 'run shortlink cluster salvage again';
 
@@ -24,7 +24,7 @@ const advice = 'run shortlink cluster salvage again';
  * is treated like a lost manifest, because restoring without that data may lose acknowledged writes.
  * @throws ObjectStoreError
  */
-export async function withSalvaged(context: RebuildContext, backup: StoredCluster): Promise<StoredCluster> {
+export async function withSalvaged(context: RestoreContext, backup: StoredCluster): Promise<StoredCluster> {
   const store = { ...context.from, yieldThread: context.yieldThread, clusterId: backup.map.clusterId };
   const mark = await getSalvageDocument(store, 'salvage', markerName(store.clusterId));
   if (mark === undefined) return backup;

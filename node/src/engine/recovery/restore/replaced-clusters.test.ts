@@ -14,12 +14,12 @@ import { putDocument } from '../../cold/object-store/documents.ts';
 import { lastSuccessor } from '../../cold/object-store/supersession.ts';
 import { announceLiveness } from './liveness.ts';
 import { readMap } from './read-backup.ts';
-import type { RebuildOptions } from './rebuild-cluster.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreOptions } from './restore-cluster.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { previewRestore } from './restore-summary.ts';
 import { backedUpCluster } from './testing/backed-up-cluster.ts';
 import type { BackedUpCluster } from './testing/backed-up-cluster.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 let source: BackedUpCluster;
 
@@ -30,12 +30,12 @@ async function restoredOnce() {
   const objects = new MemoryBucket();
   const { nowMs } = source.chunks.cluster;
   let seed = 100;
-  const contextOf = (): RebuildContext => ({
-    ...rebuildContext(objects, nowMs, ++seed),
-    from: rebuildContext(source.backups, nowMs).from,
+  const contextOf = (): RestoreContext => ({
+    ...restoreContext(objects, nowMs, ++seed),
+    from: restoreContext(source.backups, nowMs).from,
   });
-  const restore = async (options: Partial<RebuildOptions> = {}, change: Partial<RebuildContext> = {}) =>
-    (await rebuildInMemory({ ...contextOf(), ...change }, 1, { backup: 'first', again: true, ...options })).report;
+  const restore = async (options: Partial<RestoreOptions> = {}, change: Partial<RestoreContext> = {}) =>
+    (await restoreInMemory({ ...contextOf(), ...change }, 1, { backup: 'first', again: true, ...options })).report;
   return { objects, contextOf, restore, first: (await restore()).clusterId };
 }
 
@@ -52,7 +52,7 @@ it('a second restore supersedes the first, which its dry run only names', async 
 it('an unattended restore discards the uploads of an earlier one only if it names that cluster', async () => {
   const { objects, contextOf, restore: restoreWith, first } = await restoredOnce();
   // The uploads are not real manifests, so they cannot be compared.
-  const restore = async (options: Partial<RebuildOptions>) => restoreWith({ ...options, exact: true });
+  const restore = async (options: Partial<RestoreOptions>) => restoreWith({ ...options, exact: true });
   const upload = async (clusterId: string) =>
     contextOf().to.objects.put(shardManifestName(clusterId, 1, 1), Uint8Array.of(1), { timeoutMs: 1000 });
   await upload(first);

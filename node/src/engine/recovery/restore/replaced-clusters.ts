@@ -14,12 +14,12 @@ import { isRunning } from './liveness.ts';
 import { unlessUnreadable } from './newer-states.ts';
 import type { SourceOptions } from './plan-restore.ts';
 import { readMap } from './read-backup.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import { RestoreError } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 /** Returns the current clusters that a restore of `source` replaces, other than the source. Writes nothing. */
 export async function findReplaced(
-  given: RebuildContext,
+  given: RestoreContext,
   source: ClusterMap,
   { copy = false, replacedNode }: SourceOptions,
 ): Promise<readonly ClusterId[]> {
@@ -41,10 +41,10 @@ export async function findReplaced(
 
 /**
  * Makes a stored `again` work only once. At the next disaster, it would otherwise replace the cluster that it has created
- * with the old data. @throws RebuildError, ObjectStoreError
+ * with the old data. @throws RestoreError, ObjectStoreError
  */
 export async function assertDiscardable(
-  context: RebuildContext,
+  context: RestoreContext,
   source: ClusterMap,
   options: SourceOptions,
 ): Promise<void> {
@@ -52,7 +52,7 @@ export async function assertDiscardable(
   if (!again || discard === undefined) return;
   for (const id of await findReplaced(context, source, options)) {
     if (discard.includes(id) || !(await hasUploads(context.to.objects, id))) continue;
-    throw new RebuildError(
+    throw new RestoreError(
       (names) =>
         `this restore would replace cluster ${id}, which may have newer data; restore that cluster with ${names.cluster} ${id} ` +
         `and without ${names.again}, or give up its data with ${names.discard} ${id}`,
@@ -62,7 +62,7 @@ export async function assertDiscardable(
 
 /** Returns those of the clusters that are known to be stopped. The others keep uploading. */
 export async function stoppedAmong(
-  context: RebuildContext,
+  context: RestoreContext,
   clusters: readonly ClusterId[],
 ): Promise<readonly ClusterId[]> {
   const prober = { ...context, from: context.to };
@@ -72,7 +72,7 @@ export async function stoppedAmong(
 
 /** Returns the clusters that could be marked. The restore is complete by now, so a failure must not discard it. */
 export async function markReplaced(
-  { to, clock }: RebuildContext,
+  { to, clock }: RestoreContext,
   clusters: readonly ClusterId[],
   by: ClusterId,
 ): Promise<readonly ClusterId[]> {

@@ -19,7 +19,7 @@ import { hotRows, placedChange, placedRows } from './hot-rows.ts';
 import type { ChangedRow } from './hot-rows.ts';
 import type { NewCopy, NewVolumes } from './new-volumes.ts';
 import type { StoredShard } from './read-backup.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 /**
  * The number of revisions that a restored shard skips. Lost writes may have used those revisions, and clients may still
@@ -60,7 +60,7 @@ export interface RestoredShard {
  * @throws the errors of `hotRows`
  */
 export async function restoreShard(
-  context: RebuildContext,
+  context: RestoreContext,
   volumes: ShardSink,
   shard: StoredShard,
   target: ShardTarget,

@@ -14,9 +14,9 @@ import type { OtherCluster } from './other-clusters.ts';
 import { planRestore } from './plan-restore.ts';
 import type { RestorePlan, SourceOptions } from './plan-restore.ts';
 import { newerCheckpointAtMs } from './read-backup.ts';
-import type { RebuildContext } from './rebuild-context.ts';
-import { RebuildError } from './rebuild-context.ts';
 import { findReplaced } from './replaced-clusters.ts';
+import type { RestoreContext } from './restore-context.ts';
+import { RestoreError } from './restore-context.ts';
 import { rowsOfState } from './state-rows.ts';
 import { findWithdrawals } from './withdrawals.ts';
 import type { Withdrawals, Withdrawn } from './withdrawals.ts';
@@ -56,8 +56,8 @@ export interface RestoreSummary extends LinkCount {
   readonly problems: readonly string[];
 }
 
-/** Writes nothing. @throws RebuildError, ObjectStoreError */
-export async function previewRestore(context: RebuildContext, options: SourceOptions): Promise<RestoreSummary> {
+/** Writes nothing. @throws RestoreError, ObjectStoreError */
+export async function previewRestore(context: RestoreContext, options: SourceOptions): Promise<RestoreSummary> {
   const plan = await planRestore(context, { ...options, isDryRun: true });
   await assertBackupChoice(plan, options);
   const superseded = await findReplaced(plan.context, plan.stored.map, options);
@@ -65,14 +65,14 @@ export async function previewRestore(context: RebuildContext, options: SourceOpt
   return { ...(await summarize(plan, withdrawals, undefined)), superseded };
 }
 
-/** @throws RebuildError if the restore would end the backups of a cluster, without the user's decision. */
+/** @throws RestoreError if the restore would end the backups of a cluster, without the user's decision. */
 export async function assertBackupChoice(plan: RestorePlan, { missingBackupFlag: flag }: SourceOptions): Promise<void> {
   if (flag === undefined) return;
   const { context, stored, named, damaged } = plan;
   const { clusterId } = stored.map;
   const rows = rowsOfState(context, stored.shards, { copyTo: undefined, damaged });
   if (named === undefined && (await unlessUnreadable(async () => madeBackups(rows, clusterId))) !== true) return;
-  throw new RebuildError(
+  throw new RestoreError(
     `cluster ${clusterId} made backups, but its options are not stored; continue them with ${flag}=URL and its ` +
       `other backup.* options, or end them with an empty ${flag}=`,
   );

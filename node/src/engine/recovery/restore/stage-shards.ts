@@ -7,7 +7,7 @@ import type { ShardState } from '../../../core/statemachine/state/shard-state.ts
 import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { newSlot } from './new-volumes.ts';
 import type { StoredShard } from './read-backup.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { restoreShard } from './restore-shard.ts';
 import type { RestoredShard, ShardSink, ShardTarget } from './restore-shard.ts';
 
@@ -19,7 +19,7 @@ export interface StagedShard extends RestoredShard {
 
 /** @throws the errors of `restoreShard` */
 export async function stageShards(
-  context: RebuildContext,
+  context: RestoreContext,
   store: KvEngine,
   shards: readonly StoredShard[],
   target: Omit<ShardTarget, 'info'>,

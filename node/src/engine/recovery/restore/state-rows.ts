@@ -10,7 +10,7 @@ import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
 import type { StoredShard } from './read-backup.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { newestRows, sourcesOf } from './stored-rows.ts';
 import type { Source, Target } from './stored-rows.ts';
 
@@ -39,7 +39,7 @@ export interface AlignedRow {
 const allKeys: Span = { start: emptyBytes, end: undefined };
 const batchRows = 512;
 
-export function rowsOfState(context: RebuildContext, shards: readonly StoredShard[], target: Target): StateRows {
+export function rowsOfState(context: RestoreContext, shards: readonly StoredShard[], target: Target): StateRows {
   return shards.map((shard) => ({ ...shard.info, sources: sourcesOf(context, shard, target) }));
 }
 

@@ -9,7 +9,7 @@ import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { openReader } from './hot-rows.ts';
 import type { SourceStore } from './intact-copies.ts';
 import type { StoredShard } from './read-backup.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { movedChunk } from './restore-shard.ts';
 import type { ShardTarget } from './restore-shard.ts';
 
@@ -29,7 +29,7 @@ export interface Source {
 export type Target = Pick<ShardTarget, 'copyTo' | 'damaged'>;
 
 export function sourcesOf(
-  { from, to }: Pick<RebuildContext, 'from' | 'to'>,
+  { from, to }: Pick<RestoreContext, 'from' | 'to'>,
   { manifest, checkpoint }: StoredShard,
   { copyTo, damaged }: Target,
 ): readonly Source[] {

@@ -5,7 +5,7 @@ import { appendStream } from '../../../core/statemachine/testing/stream-commands
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { TestStream } from '../../cold/testing/test-stream.ts';
 import { create, engineAt, readOne, write } from '../../testing/engine-client.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 const isQuiet = (chunks: ChunkCluster): boolean =>
   chunks.nodes.every(({ driver }) => driver.watch.latest[0]?.view.generations.length === 1);
@@ -50,7 +50,7 @@ it('a restored stream has all messages from chunks and checkpoints, and does not
   await old.until('a checkpoint', () => old.objects('/checkpoints/').length > inChunks);
   await add('lost with the old cluster');
 
-  const { platters } = await rebuildInMemory(rebuildContext(old.bucket, old.cluster.nowMs, 1), 1, {});
+  const { platters } = await restoreInMemory(restoreContext(old.bucket, old.cluster.nowMs, 1), 1, {});
   const fresh = await ChunkCluster.start({ nodes: 1, bucket: old.bucket, platters });
   const list = { type: 'streams', prefix: '', after: '', limit: 10 } as const;
   expect(await readOne(fresh.cluster, engineAt(fresh.cluster, 0), list)).toMatchObject({ names: ['orders'] });

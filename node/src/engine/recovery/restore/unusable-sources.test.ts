@@ -7,11 +7,11 @@ import { checkpointPrefix, clusterManifestPrefix, shardManifestPrefix } from '..
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { namesIn } from '../backup/testing/keys.ts';
 import { pausedCluster } from '../backup/testing/paused-cluster.ts';
-import { countRebuilds } from './count-rebuilds.ts';
+import { countRestores } from './count-restores.ts';
 import { newerCheckpointAtMs, readBackup } from './read-backup.ts';
 import { readNamedBackup } from './read-named-backup.ts';
 import { isSalvageComplete } from './read-salvage.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 const open = pausedCluster();
 const takeOver = true;
@@ -19,8 +19,8 @@ const takeOver = true;
 async function start() {
   const cluster = await open();
   const { bucket, nowMs } = cluster;
-  const context = rebuildContext(bucket, nowMs);
-  const elsewhere = { ...context, to: rebuildContext(new MemoryBucket(), nowMs).to, toUrl: 's3://new' };
+  const context = restoreContext(bucket, nowMs);
+  const elsewhere = { ...context, to: restoreContext(new MemoryBucket(), nowMs).to, toUrl: 's3://new' };
   return { ...cluster, context, elsewhere };
 }
 
@@ -29,7 +29,7 @@ test.each([
   [{ takeOver }, 'has chunks, so the new cluster requires objectStore.url'],
 ])('a restore with %j needs an object store', async (options, message) => {
   const { context } = await start();
-  await expect(rebuildInMemory(context, 1, { ...options, hasObjectStore: false })).rejects.toThrow(message);
+  await expect(restoreInMemory(context, 1, { ...options, hasObjectStore: false })).rejects.toThrow(message);
 });
 
 test('a cluster whose manifests are all damaged cannot be restored', async () => {
@@ -49,20 +49,20 @@ test('a shard without documents is restored empty if damage is skipped', async (
   const { context, bucket, clusterId } = await start();
   for (const prefix of [shardManifestPrefix(clusterId, 1), checkpointPrefix(clusterId, 1)])
     for (const name of namesIn(bucket, prefix)) bucket.delete(name);
-  const { report } = await rebuildInMemory(context, 1, { takeOver, skipDamaged: true });
+  const { report } = await restoreInMemory(context, 1, { takeOver, skipDamaged: true });
   expect(report.shards[0]).toMatchObject({ chunks: 0, checkpointRows: 0 });
   expect(report.problems.join()).toContain('shard 1 has no manifest');
 });
 
 test('a copy can be repeated until its nodes have uploaded something', async () => {
   const { elsewhere } = await start();
-  const copy = async () => (await rebuildInMemory(elsewhere, 1, { copy: true })).report.clusterId;
+  const copy = async () => (await restoreInMemory(elsewhere, 1, { copy: true })).report.clusterId;
   expect(await copy()).not.toBe(await copy());
 });
 
 test('only one of two concurrent restores succeeds', async () => {
   const { context } = await start();
-  const results = await Promise.allSettled([1, 2].map(async () => rebuildInMemory(context, 1, { takeOver })));
+  const results = await Promise.allSettled([1, 2].map(async () => restoreInMemory(context, 1, { takeOver })));
   expect(results.flatMap((one) => (one.status === 'rejected' ? String(one.reason) : []))).toEqual([
     expect.stringContaining('another rebuild has created'),
   ]);
@@ -71,16 +71,16 @@ test('only one of two concurrent restores succeeds', async () => {
 test('a restore stops if the marker of another has vanished', async () => {
   const { context } = await start();
   vi.spyOn(context.from.objects, 'put').mockResolvedValue('exists');
-  await expect(rebuildInMemory(context, 1, { takeOver })).rejects.toThrow('was deleted in the meantime');
+  await expect(restoreInMemory(context, 1, { takeOver })).rejects.toThrow('was deleted in the meantime');
 });
 
 test('neither a bug nor an outage is treated as an unreadable cluster', async () => {
   const { context, clusterId } = await start();
   const stored = await readBackup(context, clusterId);
   vi.spyOn(context.from.objects, 'list').mockRejectedValueOnce(new ObjectStoreError('timeout', 'an outage'));
-  await expect(countRebuilds(context, stored.map, 'new')).rejects.toThrow('an outage');
+  await expect(countRestores(context, stored.map, 'new')).rejects.toThrow('an outage');
   vi.spyOn(context.from.objects, 'get').mockRejectedValue(new TypeError('a bug'));
-  await expect(countRebuilds(context, stored.map, 'new')).rejects.toThrow('a bug');
+  await expect(countRestores(context, stored.map, 'new')).rejects.toThrow('a bug');
   await expect(newerCheckpointAtMs(context, stored)).rejects.toThrow('a bug');
 });
 
@@ -91,7 +91,7 @@ test('a salvage that has not started is not complete', async () => {
 
 test('the restores of an unrelated cluster in the same store are not counted', async () => {
   const { context, role } = await start();
-  await rebuildInMemory(context, 1, { takeOver });
-  const { rebuilt } = await countRebuilds(context, { ...role.map, clusterId: 'unrelated' }, 'new', 0);
+  await restoreInMemory(context, 1, { takeOver });
+  const { rebuilt } = await countRestores(context, { ...role.map, clusterId: 'unrelated' }, 'new', 0);
   expect(rebuilt).toEqual({ origin: 'unrelated', count: 1 });
 });

@@ -17,9 +17,9 @@ import type { ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
 import { linearizable, ReshardingCluster, splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
 import { during } from '../../testing/large-messages.ts';
 import { namesIn } from '../backup/testing/keys.ts';
-import type { RebuildOptions } from './rebuild-cluster.ts';
+import type { RestoreOptions } from './restore-cluster.ts';
 import { previewRestore } from './restore-summary.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 const dayMs = 86_400_000;
 const url = 'https://example.com/';
@@ -82,8 +82,8 @@ function copyOf(bucket: MemoryBucket): MemoryBucket {
 }
 
 function contextOf({ cluster }: Started, from: MemoryBucket, to: MemoryBucket, seed = 1) {
-  const target = rebuildContext(to, cluster.chunks.cluster.nowMs, seed);
-  return from === to ? target : { ...target, from: rebuildContext(from, 0).from };
+  const target = restoreContext(to, cluster.chunks.cluster.nowMs, seed);
+  return from === to ? target : { ...target, from: restoreContext(from, 0).from };
 }
 
 let seed = 100;
@@ -93,11 +93,11 @@ async function restore(
   old: Started,
   from: MemoryBucket,
   to: MemoryBucket,
-  options: Partial<RebuildOptions>,
+  options: Partial<RestoreOptions>,
   settings: Partial<ChunkClusterOptions> = {},
 ) {
   const context = contextOf(old, from, to, ++seed);
-  const { report, platters } = await rebuildInMemory(context, 1, { historyMs: 30 * dayMs, ...options });
+  const { report, platters } = await restoreInMemory(context, 1, { historyMs: 30 * dayMs, ...options });
   const restored = await start({ bucket: to, platters, seed, ...settings });
   restored.cluster.chunks.cluster.nowMs = old.cluster.chunks.cluster.nowMs;
   return { ...restored, report };
@@ -325,8 +325,8 @@ it.each([
   if (isLost) for (const name of namesIn(backups, `${rehearsal.report.clusterId}/`)) backups.delete(name);
   const objects = copyOf(old.cluster.chunks.bucket);
   const context = contextOf(old, backup === undefined ? objects : backups, new MemoryBucket());
-  const backupStore = rebuildContext(backups, 0).from;
-  const { report } = await rebuildInMemory({ ...context, backups: backupStore }, 1, { backup, copy: true });
+  const backupStore = restoreContext(backups, 0).from;
+  const { report } = await restoreInMemory({ ...context, backups: backupStore }, 1, { backup, copy: true });
   expect(report.withdrawn).toEqual({ lists: { sessions: { count: 1, items: expect.any(Array) } } });
 });
 

@@ -45,7 +45,7 @@ export interface Withdrawals {
 
 const listedMax = 200;
 
-/** `copyTo` is the cluster to which the chunks have been copied, if any. @throws RebuildError */
+/** `copyTo` is the cluster to which the chunks have been copied, if any. @throws RestoreError */
 export async function findWithdrawals(
   { context, stored, damaged }: RestorePlan,
   options: SourceOptions,

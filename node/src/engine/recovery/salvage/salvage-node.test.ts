@@ -8,7 +8,7 @@ import { markDiverged } from '../../host/mark-diverged.ts';
 import { splitAt, ReshardingCluster } from '../../resharding/testing/resharding-cluster.ts';
 import { create, engineAt, read, write } from '../../testing/engine-client.ts';
 import { pausesOf, runFor, snapshotOf } from '../history/testing/two-histories.ts';
-import { rebuildContext, rebuildInMemory } from '../restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../restore/testing/restore-in-memory.ts';
 import { salvageNode } from './salvage-node.ts';
 import type { SalvageContext } from './salvage-node.ts';
 import { watchSalvageMarker } from './watch-marker.ts';
@@ -38,7 +38,7 @@ async function salvage(
   { dryRun = false, ...more }: Partial<SalvageContext> & { readonly dryRun?: boolean } = {},
 ) {
   const engine = engineAt(chunks.cluster, node);
-  const { from, random, yieldThread } = rebuildContext(chunks.bucket, 0, chunks.objects('').length + 1);
+  const { from, random, yieldThread } = restoreContext(chunks.bucket, 0, chunks.objects('').length + 1);
   const tools = { random, yieldThread, checkDestination: async () => {}, onRows: () => {} };
   const survivorNodeIds = [node, ...others].map((i) => engineAt(chunks.cluster, i).nodeId);
   const lostNodeIds = chunks.cluster.engines.map(({ nodeId }) => nodeId).filter((id) => !survivorNodeIds.includes(id));
@@ -48,7 +48,7 @@ async function salvage(
 
 /** Restores the cluster, and returns the subset of `codes` that exist in the restored cluster. */
 async function restored({ bucket, cluster: old }: ChunkCluster, ...codes: readonly string[]): Promise<string[]> {
-  const { platters, report } = await rebuildInMemory(rebuildContext(bucket, old.nowMs, 999), 1);
+  const { platters, report } = await restoreInMemory(restoreContext(bucket, old.nowMs, 999), 1);
   expect(report.problems).toEqual([]);
   const { cluster } = await ChunkCluster.start({ nodes: 1, bucket, platters });
   const found: string[] = [];
@@ -174,7 +174,7 @@ describe('a salvage', () => {
     loseAllBut(chunks, behind, 0);
     await salvage(chunks, [behind, 0]);
     await salvage(chunks, [0, behind]);
-    const { report } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs, 999), 1);
+    const { report } = await restoreInMemory(restoreContext(chunks.bucket, chunks.cluster.nowMs, 999), 1);
     expect(report.shards.map(({ checkpointRows }) => checkpointRows)).toEqual([2, 1]);
   });
 
@@ -217,7 +217,7 @@ describe('a salvage', () => {
     await chunks.cluster.run(3);
     loseAllBut(chunks, survivor);
     await salvage(chunks, [survivor]);
-    const { report } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs, 999), 1);
+    const { report } = await restoreInMemory(restoreContext(chunks.bucket, chunks.cluster.nowMs, 999), 1);
     expect(report.problems).toEqual([]);
     expect(report.shards.map(({ checkpointRows }) => checkpointRows)).toEqual(isCurrent ? [1, 1] : [2]);
   });
@@ -259,7 +259,7 @@ describe('a salvage', () => {
       objects.find((name) => name.endsWith('.chunk')),
       'part',
     );
-    const { objects: store, codec } = rebuildContext(bucket, 0).from;
+    const { objects: store, codec } = restoreContext(bucket, 0).from;
     await store.delete(part, { timeoutMs: 1000 });
     await store.put(part, utf8('garbage'), { timeoutMs: 1000, crc32: codec.crc32(utf8('garbage')) });
     await expect(restored(chunks)).rejects.toThrow(new RegExp(`${part}.*run shortlink cluster salvage again`));
@@ -277,7 +277,7 @@ describe('a salvage', () => {
       await expect(load(chunks, 0, 'rejected')).rejects.toThrow('serves only stale reads');
       if (by === 'the object store') cluster.crash(0, 0);
       for (const engine of [cluster.start(1), cluster.start(2)]) {
-        const ports = { ...rebuildContext(chunks.bucket, 0).from, ...engine.deps, engine };
+        const ports = { ...restoreContext(chunks.bucket, 0).from, ...engine.deps, engine };
         if (by === 'the object store') (await chunks.atRest(watchSalvageMarker(ports)))();
       }
       await cluster.run(40);

@@ -5,7 +5,7 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { ClickService, ClickStats } from '../../../services/analytics/clicks/clicks.ts';
 import { clickCsv } from '../../../services/analytics/clicks/export/click-csv.ts';
 import { withStoredNames } from '../../../services/analytics/clicks/query/filter-values.ts';
-import { isHistory, isWholeCluster } from '../../../services/analytics/clicks/query/link-selection.ts';
+import { coversAllClicks, isWholeCluster } from '../../../services/analytics/clicks/query/link-selection.ts';
 import type { ClickOptions } from '../../../services/analytics/clicks/query/link-selection.ts';
 import { isRelativePeriod, withCalendarDates } from '../../../services/analytics/clicks/read/calendar-period.ts';
 import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
@@ -34,7 +34,7 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
     exportClicks: withQueryWarnings(async ({ rows, format, cursor: given, ...selection }, context) => {
       const { cursor, startMs, prefix: cursorPrefix } = exportStart(selection.period, given, clicks.nowMs());
       const stored = await withStoredNames(withCalendarDates(selection, startMs));
-      const isOfOwner = isHistory(stored) && !isWholeCluster(stored, optionsOf(context));
+      const isOfOwner = coversAllClicks(stored) && !isWholeCluster(stored, optionsOf(context));
       const { currentLinks = isOfOwner || undefined } = stored;
       const query = clicks.withLastDay({ ...stored, currentLinks, interval: 'day' } as const);
       const options = () => ({ ...optionsOf(context), ...context.newDeadline() });

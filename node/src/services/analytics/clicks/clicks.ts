@@ -26,7 +26,13 @@ import type { Named } from './query/destination-names.ts';
 import { deletedLinks, linksOverLimit } from './query/excluded-links.ts';
 import type { ExcludedLinks } from './query/excluded-links.ts';
 import type { SumDependencies } from './query/link-batches.ts';
-import { checkSelector, isHistory, isWholeCluster, selectedLink, summarizeLinks } from './query/link-selection.ts';
+import {
+  checkSelector,
+  coversAllClicks,
+  isWholeCluster,
+  selectedLink,
+  summarizeLinks,
+} from './query/link-selection.ts';
 import type { ClickOptions, LinkSelector } from './query/link-selection.ts';
 import { totalsOf } from './query/link-totals.ts';
 import type { LinkTotals, RankedLink } from './query/link-totals.ts';
@@ -128,7 +134,7 @@ export class ClickService {
    * transfer. The owner's own series is the fallback if not all of those links can be read.
    */
   async stats(query: ClickQuery, options: ClickOptions): Promise<ClickStats> {
-    if (query.currentLinks !== undefined || !isHistory(query) || isWholeCluster(query, options))
+    if (query.currentLinks !== undefined || !coversAllClicks(query) || isWholeCluster(query, options))
       return this.#stats(query, options);
     const first = shortened(this.#dependencies.clock, options, { share: 3 / 4 });
     const current = await this.#stats({ ...query, currentLinks: true }, first).catch(asServiceError);
@@ -140,7 +146,7 @@ export class ClickService {
     const { period, firstDay, filter } = this.#begin(query, options);
     const includePrevious = query.includePrevious === true && period.previous.fromMs >= firstDay * dayMs;
     const sums = { period, firstDay, filter, includePrevious };
-    const isOfLinks = !isHistory(query);
+    const isOfLinks = !coversAllClicks(query);
     const isSummed = query.code === undefined && isOfLinks;
     const totals = await (isSummed
       ? sumLinks(this.#dependencies, { selector: query, sums }, options)
@@ -313,7 +319,7 @@ export class ClickService {
 }
 
 function coverageOf(selector: LinkSelector, examined: LinkTotals | undefined): Coverage {
-  const basis = isHistory(selector) ? 'history' : 'links';
+  const basis = coversAllClicks(selector) ? 'history' : 'links';
   return { basis, links: examined?.linkCount, linkClicks: examined?.stats.clicks, complete: examined?.isComplete };
 }
 

@@ -6,7 +6,7 @@ import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import { expect, test } from 'vitest';
 import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
 import { checkpointed } from '../../../engine/recovery/backup/testing/checkpoints.ts';
-import { rebuildContext, rebuildInMemory } from '../../../engine/recovery/restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../../../engine/recovery/restore/testing/restore-in-memory.ts';
 import { ReshardingCluster, splitAt } from '../../../engine/resharding/testing/resharding-cluster.ts';
 import { newLinksService } from '../../links/links.ts';
 import { readLinks } from '../../links/search/read-links.ts';
@@ -272,7 +272,7 @@ async function compareAcrossShards(seed: number): Promise<void> {
   await checkpointed(chunks);
   // The index keeps its file through the restore, although it has later visits.
   await live();
-  const { platters } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
+  const { platters } = await restoreInMemory(restoreContext(chunks.bucket, chunks.cluster.nowMs), 1);
   cluster = await ReshardingCluster.start({ bucket: chunks.bucket, platters });
   cluster.chunks.cluster.nowMs = chunks.cluster.nowMs;
   history.restart(cluster.dependencies);

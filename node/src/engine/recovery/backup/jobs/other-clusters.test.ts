@@ -11,13 +11,13 @@ import { documentVersion } from '../../../../core/backup/manifests.ts';
 import { putDocument } from '../../../cold/object-store/documents.ts';
 import { during } from '../../../testing/large-messages.ts';
 import { latestBackupName } from '../../restore/latest-backup.ts';
-import { rebuildContext } from '../../restore/testing/rebuild-in-memory.ts';
+import { restoreContext } from '../../restore/testing/restore-in-memory.ts';
 import { readBackupManifest } from '../catalog.ts';
 import { startBackupCluster } from '../testing/backup-cluster.ts';
 import { namesIn, putKey } from '../testing/keys.ts';
 
 function storeOf(bucket: MemoryBucket) {
-  return rebuildContext(bucket, 0).to;
+  return restoreContext(bucket, 0).to;
 }
 
 function copyObjects(from: MemoryBucket, to: MemoryBucket, atMs = 0): void {
@@ -84,7 +84,7 @@ it.each([
     await other.run('create', name);
     const manifest = await readBackupManifest(storeOf(other.bucket), name);
     if (manifest instanceof Error) throw manifest;
-    const store = rebuildContext(own.bucket, own.chunks.cluster.nowMs - days * dayMs).to;
+    const store = restoreContext(own.bucket, own.chunks.cluster.nowMs - days * dayMs).to;
     await putDocument(store, backupManifestName(name), { ...manifest, keepMs: undefined });
   }
   copyObjects(other.chunks.bucket, own.chunks.bucket);

@@ -5,7 +5,7 @@ import { detectionMs } from '../../../../core/backup/backup-evidence.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
 import { chooseCluster } from '../../restore/choose-source.ts';
-import { RebuildError } from '../../restore/rebuild-context.ts';
+import { RestoreError } from '../../restore/restore-context.ts';
 
 /** The check lists the whole object store, and the operator and the console poll the status. */
 const reuseMs = { success: detectionMs, failure: 60_000 };
@@ -43,7 +43,7 @@ export class SourceCheck {
       this.#warning =
         chosen.clusterId === clusterId ? undefined : `${advice}, because it would choose cluster ${chosen.clusterId}`;
     } catch (error) {
-      if (error instanceof RebuildError)
+      if (error instanceof RestoreError)
         this.#warning = `${advice}, because ${error.message.split(/[;\n]/, 1).join()}; ${remedy}`;
       else if (error instanceof ObjectStoreError) this.#warning = `cannot list the object store: ${error.message}`;
       else throw error;

@@ -8,12 +8,12 @@ import type { WatchedShard } from '../../../cold/base/shard-watch.ts';
 import { getDocument } from '../../../cold/object-store/documents.ts';
 import type { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, write } from '../../../testing/engine-client.ts';
-import { rebuildContext, rebuildInMemory } from '../../restore/testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from '../../restore/testing/restore-in-memory.ts';
 
 export async function newestCheckpoint(chunks: ChunkCluster): Promise<CheckpointManifest> {
   const name = defined(chunks.objects('/checkpoints/').at(-1), 'checkpoint');
   const clusterId = defined(clusterOfName(name), 'cluster');
-  const { from } = rebuildContext(chunks.bucket, 0);
+  const { from } = restoreContext(chunks.bucket, 0);
   return defined(await getDocument(from, { kind: 'checkpoint', clusterId, name }), name);
 }
 
@@ -40,7 +40,7 @@ export async function checkpointWith(chunks: ChunkCluster, code: string): Promis
 
 /** Restores the cluster from its bucket. Returns the number of rows read from checkpoints, and any problems. */
 export async function rebuiltRows(chunks: ChunkCluster): Promise<{ rows: number; problems: readonly string[] }> {
-  const { report } = await rebuildInMemory(rebuildContext(chunks.bucket, chunks.cluster.nowMs), 1);
+  const { report } = await restoreInMemory(restoreContext(chunks.bucket, chunks.cluster.nowMs), 1);
   return { rows: report.shards.reduce((sum, shard) => sum + shard.checkpointRows, 0), problems: report.problems };
 }
 

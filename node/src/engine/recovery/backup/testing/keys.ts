@@ -6,8 +6,8 @@ import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
 import type { Command } from '../../../../core/statemachine/commands/table.ts';
 import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, readMany, write } from '../../../testing/engine-client.ts';
-import type { RebuildOptions, RebuildReport } from '../../restore/rebuild-cluster.ts';
-import { rebuildContext, rebuildInMemory } from '../../restore/testing/rebuild-in-memory.ts';
+import type { RestoreOptions, RestoreReport } from '../../restore/restore-cluster.ts';
+import { restoreContext, restoreInMemory } from '../../restore/testing/restore-in-memory.ts';
 
 export const keyCount = 8;
 
@@ -35,11 +35,11 @@ export async function keysOf(chunks: ChunkCluster): Promise<readonly (string | u
 export async function restoreInto(
   from: MemoryBucket,
   nowMs: number,
-  options: Partial<RebuildOptions>,
+  options: Partial<RestoreOptions>,
   bucket = new MemoryBucket(),
-): Promise<{ readonly restored: ChunkCluster; readonly report: RebuildReport }> {
-  const context = { ...rebuildContext(from, nowMs), to: rebuildContext(bucket, nowMs).to, toUrl: 's3://new' };
-  const { platters, report } = await rebuildInMemory(context, 1, options);
+): Promise<{ readonly restored: ChunkCluster; readonly report: RestoreReport }> {
+  const context = { ...restoreContext(from, nowMs), to: restoreContext(bucket, nowMs).to, toUrl: 's3://new' };
+  const { platters, report } = await restoreInMemory(context, 1, options);
   return { restored: await ChunkCluster.start({ nodes: 1, bucket, platters }), report };
 }
 

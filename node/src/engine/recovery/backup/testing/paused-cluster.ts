@@ -10,7 +10,7 @@ import { RoleReader } from '../../../cold/base/node-role.ts';
 import type { NodeRole } from '../../../cold/base/node-role.ts';
 import { backedUpCluster } from '../../restore/testing/backed-up-cluster.ts';
 import type { BackedUpCluster } from '../../restore/testing/backed-up-cluster.ts';
-import { rebuildContext } from '../../restore/testing/rebuild-in-memory.ts';
+import { restoreContext } from '../../restore/testing/restore-in-memory.ts';
 import { readBackupManifest } from '../catalog.ts';
 import type { LedShard } from '../led-shard.ts';
 
@@ -27,8 +27,8 @@ async function withOwnStores({ chunks, backups: original, clusterId }: BackedUpC
   const { context: shared } = defined(chunks.nodes[0], 'node');
   const nowMs = shared.clock.nowMs();
   const onFatal = vi.fn<ChunkContext['onFatal']>();
-  const context: ChunkContext = { ...shared, ...rebuildContext(bucket, nowMs).from, onFatal };
-  const target: ChunkContext = { ...shared, ...rebuildContext(backups, nowMs).from };
+  const context: ChunkContext = { ...shared, ...restoreContext(bucket, nowMs).from, onFatal };
+  const target: ChunkContext = { ...shared, ...restoreContext(backups, nowMs).from };
   const manifest = await readBackupManifest(target, 'first');
   if (manifest instanceof Error) throw manifest;
   const { map, self: node, terms, replicas } = role;

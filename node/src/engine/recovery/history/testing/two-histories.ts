@@ -6,7 +6,7 @@ import type { KeptHistory } from '../../../../ports/backups.ts';
 import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { keysOf, restoreInto } from '../../backup/testing/keys.ts';
-import type { RebuildOptions } from '../../restore/rebuild-cluster.ts';
+import type { RestoreOptions } from '../../restore/restore-cluster.ts';
 
 export const noDeadline = { deadlineMs: Infinity };
 
@@ -55,7 +55,7 @@ export async function keep(chunks: ChunkCluster, skipDamaged = false): Promise<K
 /** Restores a copy, and returns the values of its keys. */
 export async function restoredValues(
   bucket: MemoryBucket,
-  options: Partial<RebuildOptions> = {},
+  options: Partial<RestoreOptions> = {},
 ): Promise<readonly string[]> {
   const { restored } = await restoreInto(bucket, 1_700_001_000_000, { copy: true, ...options });
   return (await keysOf(restored)).flatMap((value) => value?.trim() ?? []);

@@ -9,7 +9,7 @@ import { linkOfSeries, seriesRevision, wasReset } from '../../../shared/link-ser
 import type { SeriesLink } from '../../../shared/link-series.ts';
 import { withFormerUrls } from '../../click-storage/former-urls.ts';
 import type { ClickReader } from '../query/click-reader.ts';
-import { invalidCursor, isHistory, isWholeCluster, listLinks } from '../query/link-selection.ts';
+import { invalidCursor, coversAllClicks, isWholeCluster, listLinks } from '../query/link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectedLink, SelectionDependencies } from '../query/link-selection.ts';
 import type { SeriesPosition } from '../read/list-link-series.ts';
 
@@ -39,7 +39,7 @@ export async function exportedLinks(
 ): Promise<ExportedPage> {
   const { selector, options } = request;
   if (cursor?.startsWith('s') === true) return remainingLinks(request, positionOf(cursor), limit);
-  const deleted = isHistory(selector) ? 'also' : undefined;
+  const deleted = coversAllClicks(selector) ? 'also' : undefined;
   const page = await listLinks(request, selector, { limit, cursor, deleted }, options);
   const next = isWholeCluster(selector, options) ? cursorOf({ partition: undefined, after: '' }) : undefined;
   return { ...page, links: page.links.map(exported), nextCursor: page.nextCursor ?? next };

@@ -97,7 +97,7 @@ export function checkSelector(
 }
 
 /** Returns whether a selection covers every click that was counted for a creator or the cluster, on whichever link. */
-export function isHistory(selector: LinkSelector): boolean {
+export function coversAllClicks(selector: LinkSelector): boolean {
   const fields = ['code', 'codes', 'tag', 'tags', 'domain'] as const;
   return (
     selector.currentLinks !== true &&
@@ -107,7 +107,7 @@ export function isHistory(selector: LinkSelector): boolean {
 }
 
 export function isWholeCluster(selector: LinkSelector, { ifCreator }: ClickOptions): boolean {
-  return isHistory(selector) && (selector.creatorId ?? ifCreator) === undefined;
+  return coversAllClicks(selector) && (selector.creatorId ?? ifCreator) === undefined;
 }
 
 /** A finished campaign keeps its statistics, so expired links are included. */

@@ -12,10 +12,10 @@ import { SystemRandom } from '../adapters/system/system-random.ts';
 import { zlibChunkCodec } from '../adapters/system/zlib-chunk-codec.ts';
 import type { Config } from '../config/options.ts';
 import type { BackupStore } from '../engine/cold/object-store/documents.ts';
-import { rebuildCluster } from '../engine/recovery/restore/rebuild-cluster.ts';
-import type { RebuildOptions, RebuildReport } from '../engine/recovery/restore/rebuild-cluster.ts';
-import { RebuildError } from '../engine/recovery/restore/rebuild-context.ts';
-import type { RebuildContext } from '../engine/recovery/restore/rebuild-context.ts';
+import { restoreCluster } from '../engine/recovery/restore/restore-cluster.ts';
+import type { RestoreOptions, RestoreReport } from '../engine/recovery/restore/restore-cluster.ts';
+import { RestoreError } from '../engine/recovery/restore/restore-context.ts';
+import type { RestoreContext } from '../engine/recovery/restore/restore-context.ts';
 import { previewRestore } from '../engine/recovery/restore/restore-summary.ts';
 import type { RestoreSummary } from '../engine/recovery/restore/restore-summary.ts';
 import { readIdentity } from '../engine/storage/directory.ts';
@@ -27,8 +27,8 @@ import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 
 const checkTimeoutMs = 15_000;
 
-export interface RebuildRequest extends Omit<
-  RebuildOptions,
+export interface RestoreRequest extends Omit<
+  RestoreOptions,
   'nodes' | 'openVolumes' | 'prefillVolumes' | 'hasObjectStore'
 > {
   readonly from: ObjectStoreSettings;
@@ -38,22 +38,22 @@ export interface RebuildRequest extends Omit<
    * The new nodes, which share one object store. Each `dataDir` must be empty and becomes that node's data directory.
    */
   readonly nodes: readonly { readonly config: Config; readonly dataDir: string }[];
-  readonly onProgress: RebuildContext['onProgress'];
+  readonly onProgress: RestoreContext['onProgress'];
   readonly onWarning: (warning: string) => void;
 }
 
 /**
  * Creates the volumes of a new cluster from the chunks and checkpoints that a lost cluster left in its object store.
- * @throws RebuildError, ObjectStoreError or StoreFailedError; the directories are then incomplete and must not be used
+ * @throws RestoreError, ObjectStoreError or StoreFailedError; the directories are then incomplete and must not be used
  */
-export async function rebuildClusterAt(request: RebuildRequest): Promise<RebuildReport> {
+export async function restoreClusterAt(request: RestoreRequest): Promise<RestoreReport> {
   const { nodes } = request;
   await using resources = new AsyncDisposableStack();
   const context = await openContext(request, resources);
   const volumes: RocksKvEngine[] = [];
   try {
     if (context.toUrl !== undefined) await checkTarget(context, context.toUrl);
-    return await rebuildCluster(context, {
+    return await restoreCluster(context, {
       ...request,
       ...nodeOptions(request),
       prefillVolumes: async (fill) => prefill(nodes, fill),
@@ -68,14 +68,14 @@ export async function rebuildClusterAt(request: RebuildRequest): Promise<Rebuild
   }
 }
 
-/** Returns what `rebuildClusterAt` would restore, and writes nothing. @throws RebuildError, ObjectStoreError */
-export async function previewRestoreAt(request: RebuildRequest): Promise<RestoreSummary> {
+/** Returns what `restoreClusterAt` would restore, and writes nothing. @throws RestoreError, ObjectStoreError */
+export async function previewRestoreAt(request: RestoreRequest): Promise<RestoreSummary> {
   await using resources = new AsyncDisposableStack();
   const context = await openContext({ ...request, isDryRun: true }, resources);
   return await previewRestore(context, { ...request, ...nodeOptions(request) });
 }
 
-function nodeOptions({ nodes }: RebuildRequest): Pick<RebuildOptions, 'hasObjectStore' | 'nodes'> {
+function nodeOptions({ nodes }: RestoreRequest): Pick<RestoreOptions, 'hasObjectStore' | 'nodes'> {
   return {
     hasObjectStore: nodes[0]?.config.objectStore.url !== '',
     nodes: nodes.map(({ config }) => {
@@ -85,7 +85,7 @@ function nodeOptions({ nodes }: RebuildRequest): Pick<RebuildOptions, 'hasObject
   };
 }
 
-async function openContext(request: RebuildRequest, resources: AsyncDisposableStack): Promise<RebuildContext> {
+async function openContext(request: RestoreRequest, resources: AsyncDisposableStack): Promise<RestoreContext> {
   const { objectStore: target, data } = defined(request.nodes[0], 'the first node').config;
   const openStore = async (
     settings: ObjectStoreSettings,
@@ -118,7 +118,7 @@ async function openContext(request: RebuildRequest, resources: AsyncDisposableSt
 }
 
 /** Fills the first node's database, then copies its files to the other nodes. */
-async function prefill<T>(nodes: RebuildRequest['nodes'], fill: (store: KvEngine) => Promise<T>): Promise<T> {
+async function prefill<T>(nodes: RestoreRequest['nodes'], fill: (store: KvEngine) => Promise<T>): Promise<T> {
   const [path = '', ...others] = nodes.map(({ dataDir }) => prepareDataDir(dataDir).store);
   const store = await RocksKvEngine.open({ path });
   let result: T;
@@ -143,12 +143,12 @@ async function copyDurably(from: string, to: string): Promise<void> {
 /**
  * Checks the new object store before the restore begins, because the restore permanently records that store's URL in
  * the old cluster's store, even if the URL is mistyped.
- * @throws RebuildError, ObjectStoreError
+ * @throws RestoreError, ObjectStoreError
  */
-async function checkTarget({ to, random }: RebuildContext, url: string): Promise<void> {
+async function checkTarget({ to, random }: RestoreContext, url: string): Promise<void> {
   const report = await checkObjectStore(to.objects, random, { scope: 'short', timeoutMs: checkTimeoutMs });
   if (report.verdict !== 'safe')
-    throw new RebuildError(`objectStore.url ${url} cannot be used, and nothing was rebuilt; ${verdictLine(report)}`);
+    throw new RestoreError(`objectStore.url ${url} cannot be used, and nothing was rebuilt; ${verdictLine(report)}`);
 }
 
 async function closeVolume(volume: RocksKvEngine, dataDir: string): Promise<void> {

@@ -14,16 +14,16 @@ import { timeOffsetMs } from '../../../core/cluster/retention-hold.ts';
 import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { copyChunks } from './copy-chunks.ts';
-import { countRebuilds } from './count-rebuilds.ts';
+import { countRestores } from './count-restores.ts';
 import { NewVolumes } from './new-volumes.ts';
 import { NewerStates } from './newer-states.ts';
 import { openSource } from './open-source.ts';
 import { planRestore } from './plan-restore.ts';
 import type { SourceOptions } from './plan-restore.ts';
 import type { StoredCluster, StoredShard } from './read-backup.ts';
-import { RebuildError } from './rebuild-context.ts';
-import type { RebuildContext } from './rebuild-context.ts';
 import { assertDiscardable, findReplaced, markReplaced, stoppedAmong } from './replaced-clusters.ts';
+import { RestoreError } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { restoreShard, timeOf } from './restore-shard.ts';
 import type { RestoredShard } from './restore-shard.ts';
 import { assertBackupChoice, summarize } from './restore-summary.ts';
@@ -31,7 +31,7 @@ import type { RestoreSummary } from './restore-summary.ts';
 import { stageShards } from './stage-shards.ts';
 import { findWithdrawals } from './withdrawals.ts';
 
-export interface RebuildOptions extends SourceOptions {
+export interface RestoreOptions extends SourceOptions {
   /** Takes over the old cluster's objects without copying them. The old cluster must be permanently gone. */
   readonly adopt: boolean;
   /** Opens an empty RocksDB for each node, in order. The caller closes them. */
@@ -60,7 +60,7 @@ export interface ShardReport {
   readonly revision: number;
 }
 
-export interface RebuildReport extends RestoreSummary {
+export interface RestoreReport extends RestoreSummary {
   readonly clusterId: ClusterId;
   readonly adopted: boolean;
   readonly shards: readonly ShardReport[];
@@ -73,9 +73,9 @@ export interface RebuildReport extends RestoreSummary {
  * withdraws what a newer state has withdrawn, and publishes the new cluster map. The nodes then start as members of the
  * new cluster. The only objects written under the old cluster's prefix are the liveness probe and the `superseded-by`
  * marker. With `options.copy`, neither is.
- * @throws RebuildError, ObjectStoreError. The restore can then be retried with new volumes.
+ * @throws RestoreError, ObjectStoreError. The restore can then be retried with new volumes.
  */
-export async function rebuildCluster(given: RebuildContext, options: RebuildOptions): Promise<RebuildReport> {
+export async function restoreCluster(given: RestoreContext, options: RestoreOptions): Promise<RestoreReport> {
   const isLatest = options.atMs === undefined && options.backup === undefined;
   assert(!options.adopt || (isLatest && options.copy !== true), 'only the latest chunks of a lost cluster are adopted');
   const plan = await planRestore(given, options);
@@ -85,7 +85,7 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
   // The newer states are verified before the old cluster is superseded, and found again once it can add nothing to them.
   const newerStates = new NewerStates(options);
   const verified = await newerStates.read(plan);
-  const { backup, clusterId, usedRevision, rebuildsInBackups } = await openSource(plan, options);
+  const { backup, clusterId, usedRevision, restoresInBackups } = await openSource(plan, options);
   const newer = options.copy === true ? verified : await newerStates.read({ ...plan, stored: backup });
   const from = backup.map.clusterId;
   const replaced = await findReplaced(context, backup.map, options);
@@ -95,7 +95,7 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
   const copied = { ...plan, stored: backup, damaged };
   const withdrawals = await findWithdrawals(copied, options, copyTo, newer);
   const summary = await summarize(copied, withdrawals, copyTo);
-  const { rebuilt, revision, problems } = await countRebuilds(context, backup.map, clusterId, rebuildsInBackups);
+  const { rebuilt, revision, problems } = await countRestores(context, backup.map, clusterId, restoresInBackups);
   const policy = { ...options.policy, rebuilt: options.copy === true ? { ...rebuilt, isCopy: true } : rebuilt };
   const target = {
     copyTo,
@@ -134,12 +134,12 @@ export async function rebuildCluster(given: RebuildContext, options: RebuildOpti
   return { ...summary, clusterId, adopted: options.adopt, superseded, shards, problems: notes };
 }
 
-/** @throws RebuildError, ObjectStoreError */
-async function publishMap({ to, clock }: RebuildContext, map: ClusterMap): Promise<void> {
+/** @throws RestoreError, ObjectStoreError */
+async function publishMap({ to, clock }: RestoreContext, map: ClusterMap): Promise<void> {
   const { clusterId, epoch } = map;
   const manifest = { kind: 'cluster', version: documentVersion, clusterId, map, writtenAtMs: clock.nowMs() } as const;
   if ((await putDocument(to, clusterManifestName(clusterId, epoch), manifest)) !== 'exists') return;
-  throw new RebuildError(
+  throw new RestoreError(
     `another rebuild has created cluster ${clusterId} in the meantime; these volumes do not belong to it`,
   );
 }

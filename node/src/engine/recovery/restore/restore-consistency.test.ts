@@ -14,7 +14,7 @@ import type { Engine } from '../../engine.ts';
 import { create, engineAt, readOne, write } from '../../testing/engine-client.ts';
 import type { ClockDriver } from '../../testing/engine-client.ts';
 import { clustersIn } from '../backup/find-clusters.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 // A cluster writes a few links and keys. Meanwhile, object store requests fail, generations are sealed and retired, and
 // leaders change. A restore at any moment must yield a state that existed at some point in the write history. That
@@ -149,7 +149,7 @@ function newestOf(chunks: ChunkCluster, part: string): number {
  * the checkpoint.
  */
 async function expectChunksOfCheckpoint(bucket: MemoryBucket): Promise<void> {
-  const { from } = rebuildContext(bucket, 0);
+  const { from } = restoreContext(bucket, 0);
   for await (const clusterId of clustersIn(from.objects)) {
     const [newest] = await listSequence(from, checkpointPrefix(clusterId, 1));
     if (newest === undefined) return;
@@ -194,7 +194,7 @@ it.each([1, 2, 3])(
       const bucket = copyOf(chunks.bucket);
       const atLeast = history.writesUpTo(newestOf(chunks, '/checkpoints/'));
       await expectChunksOfCheckpoint(bucket);
-      const { platters, report } = await rebuildInMemory(rebuildContext(bucket, chunks.cluster.nowMs, turn + 1), 1);
+      const { platters, report } = await restoreInMemory(restoreContext(bucket, chunks.cluster.nowMs, turn + 1), 1);
       const fresh = await ChunkCluster.start({ nodes: 1, bucket, platters });
       const seen = await seenBy(fresh);
       const prefix = history.states.findLastIndex((state) => JSON.stringify(state) === JSON.stringify(seen));

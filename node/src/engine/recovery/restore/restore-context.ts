@@ -6,7 +6,7 @@ import type { BackupStore } from '../../cold/object-store/documents.ts';
 import type { SourceStore } from './intact-copies.ts';
 
 /** The dependencies of a restore: the old and new clusters' object stores, a clock, and a progress callback. */
-export interface RebuildContext {
+export interface RestoreContext {
   /** The old cluster's object store, or the backup store if a backup is restored. */
   readonly from: SourceStore;
   /** The configured backup store, if `from` is an object store. */
@@ -49,8 +49,8 @@ export type SettingNames = Readonly<typeof flagNames>;
 export type Explanation = (names: SettingNames) => string;
 
 /** The cluster cannot be restored as requested. The message explains why and what to do. */
-export class RebuildError extends Error {
-  override readonly name = 'RebuildError';
+export class RestoreError extends Error {
+  override readonly name = 'RestoreError';
   /** Returns the message with a front end's names for the settings. */
   readonly explain: Explanation;
 
@@ -62,4 +62,4 @@ export class RebuildError extends Error {
 }
 
 /** The restore would supersede a cluster that is running. */
-export class SourceRunningError extends RebuildError {}
+export class SourceRunningError extends RestoreError {}

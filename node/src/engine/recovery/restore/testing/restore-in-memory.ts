@@ -5,20 +5,20 @@ import { SimObjectStore } from '../../../../../sim/object-store/sim-object-store
 import { SimRandom } from '../../../../../sim/world/sim-random.ts';
 import { zlibChunkCodec } from '../../../../adapters/system/zlib-chunk-codec.ts';
 import type { Timers } from '../../../../ports/clock.ts';
-import { rebuildCluster } from '../rebuild-cluster.ts';
-import type { RebuildOptions, RebuildReport } from '../rebuild-cluster.ts';
-import type { RebuildContext } from '../rebuild-context.ts';
+import { restoreCluster } from '../restore-cluster.ts';
+import type { RestoreOptions, RestoreReport } from '../restore-cluster.ts';
+import type { RestoreContext } from '../restore-context.ts';
 
 /** Timers that never fire. */
 const noTimers: Timers = { after: () => () => {} };
 
-export interface RebuiltInMemory {
-  readonly report: RebuildReport;
+export interface RestoredInMemory {
+  readonly report: RestoreReport;
   /** Disks on which a test cluster can start. */
   readonly platters: readonly FakePlatter[];
 }
 
-export function rebuildContext(bucket: MemoryBucket, nowMs: number, seed = 1): RebuildContext {
+export function restoreContext(bucket: MemoryBucket, nowMs: number, seed = 1): RestoreContext {
   const clock = { nowMs: () => nowMs, monotonicMs: () => nowMs };
   const store = {
     objects: new SimObjectStore({ bucket, clock, timers: noTimers }),
@@ -40,15 +40,15 @@ export function rebuildContext(bucket: MemoryBucket, nowMs: number, seed = 1): R
  * Restores a cluster onto `nodes` new disks. The new nodes get the same names and addresses as the nodes of a test
  * cluster.
  */
-export async function rebuildInMemory(
-  context: RebuildContext,
+export async function restoreInMemory(
+  context: RestoreContext,
   nodes: number,
-  options: Partial<RebuildOptions> = {},
-): Promise<RebuiltInMemory> {
+  options: Partial<RestoreOptions> = {},
+): Promise<RestoredInMemory> {
   const platters = Array.from({ length: nodes }, () => new FakePlatter());
   const disks: FakeDisk[] = [];
   const address = (i: number): string => `n${i}:1`;
-  const report = await rebuildCluster(context, {
+  const report = await restoreCluster(context, {
     cluster: undefined,
     adopt: false,
     again: false,

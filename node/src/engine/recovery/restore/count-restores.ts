@@ -9,7 +9,7 @@ import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { supersededBy } from '../../cold/object-store/supersession.ts';
 import { clustersIn } from '../backup/find-clusters.ts';
 import { readMap, readNewestRevision } from './read-backup.ts';
-import type { RebuildContext } from './rebuild-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 /**
  * Limits how many unreadable clusters are counted as earlier restores. The format of stream message numbers allows only
@@ -33,8 +33,8 @@ const countMax = 2 ** 20;
  * @returns the count, and the highest revision of any related cluster, such as an earlier restore of the same cluster.
  * @throws ObjectStoreError if a listing fails with a retryable error.
  */
-export async function countRebuilds(
-  context: RebuildContext,
+export async function countRestores(
+  context: RestoreContext,
   old: ClusterMap,
   newId: ClusterId,
   inBackups?: number,
@@ -66,7 +66,7 @@ export async function countRebuilds(
 
 /** Returns the highest restore count that a cluster's objects show for this origin. */
 async function countOf(
-  context: RebuildContext,
+  context: RestoreContext,
   id: ClusterId,
   { origin, newId }: { readonly origin: ClusterId; readonly newId: ClusterId },
 ): Promise<{ readonly count: number; readonly revision?: Revision; readonly problem?: string }> {

@@ -14,8 +14,8 @@ import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { engineAt, write } from '../../testing/engine-client.ts';
 import { checkpointWith } from '../backup/testing/checkpoints.ts';
 import { readBackup } from './read-backup.ts';
-import type { RebuildOptions } from './rebuild-cluster.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
+import type { RestoreOptions } from './restore-cluster.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 async function lostCluster() {
   const old = await ChunkCluster.start({ nodes: 1 });
@@ -25,16 +25,16 @@ async function lostCluster() {
    * Restores the cluster. The returned `count` is the restore count, which is read from the object store before any new
    * node starts.
    */
-  const rebuild = async (options: Partial<RebuildOptions> = {}, target = old.bucket) => {
-    const context = rebuildContext(old.bucket, old.cluster.nowMs, ++seed);
-    const { to } = rebuildContext(target, old.cluster.nowMs);
+  const rebuild = async (options: Partial<RestoreOptions> = {}, target = old.bucket) => {
+    const context = restoreContext(old.bucket, old.cluster.nowMs, ++seed);
+    const { to } = restoreContext(target, old.cluster.nowMs);
     const toUrl = target === old.bucket ? '' : 'file:///elsewhere';
-    const { report, platters } = await rebuildInMemory({ ...context, to, toUrl }, 1, options);
+    const { report, platters } = await restoreInMemory({ ...context, to, toUrl }, 1, options);
     const { map } = await readBackup({ ...context, from: to }, report.clusterId);
     return { ...report, platters, count: map.policy.rebuilt?.count };
   };
   const map = engineAt(old.cluster, 0).volume.map ?? expect.fail('no map');
-  return { bucket: old.bucket, rebuild, map, context: rebuildContext(old.bucket, old.cluster.nowMs, 99) };
+  return { bucket: old.bucket, rebuild, map, context: restoreContext(old.bucket, old.cluster.nowMs, 99) };
 }
 
 it('the restore count increases with each restore, regardless of the source cluster', async () => {
@@ -74,7 +74,7 @@ it.each(['denied', 'invalid', 'unavailable'] as const)(
     vi.spyOn(objects, 'get').mockImplementation(async (name, options) =>
       name === foreign ? Promise.reject(new ObjectStoreError(kind, 'not for you')) : get(name, options),
     );
-    const { report } = await rebuildInMemory(context, 1, { cluster: map.clusterId });
+    const { report } = await restoreInMemory(context, 1, { cluster: map.clusterId });
     expect(report.problems).toEqual([expect.stringContaining('not for you')]);
   },
 );
@@ -86,7 +86,7 @@ it('a restore of a specified cluster does not need permission to list the whole 
   vi.spyOn(objects, 'list').mockImplementation(async (query, options) =>
     query.prefix.includes('/') ? list(query, options) : Promise.reject(new ObjectStoreError('denied', 'not for you')),
   );
-  const { report } = await rebuildInMemory(context, 1, { cluster: map.clusterId });
+  const { report } = await restoreInMemory(context, 1, { cluster: map.clusterId });
   expect(report.problems).toEqual([expect.stringContaining('not for you')]);
 });
 
@@ -140,7 +140,7 @@ it.each(['first', 'second'])(
     const numbers = [await append(first, 1)];
     await checkpointWith(first, 'hot');
     numbers.push(await append(first, 2));
-    const once = await rebuildInMemory(rebuildContext(bucket, first.cluster.nowMs, 1), 1);
+    const once = await restoreInMemory(restoreContext(bucket, first.cluster.nowMs, 1), 1);
     const second = await ChunkCluster.start({ nodes: 1, bucket, platters: once.platters });
     await second.until(
       'a checkpoint of the new cluster',
@@ -148,7 +148,7 @@ it.each(['first', 'second'])(
     );
     numbers.push(await append(second, 3));
     const options = backup === 'first' ? { cluster: once.report.from, again: true } : {};
-    const { platters } = await rebuildInMemory(rebuildContext(bucket, second.cluster.nowMs, 2), 1, options);
+    const { platters } = await restoreInMemory(restoreContext(bucket, second.cluster.nowMs, 2), 1, options);
     numbers.push(await append(await ChunkCluster.start({ nodes: 1, bucket, platters }), 4));
     expect(numbers).toEqual([1, 2, 2 + 2 ** 40, 2 + 2 * 2 ** 40]);
   },

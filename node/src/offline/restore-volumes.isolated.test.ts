@@ -5,11 +5,11 @@ import { MemoryBucket } from '../../sim/object-store/memory-bucket.ts';
 import { loadConfig } from '../config/load.ts';
 import { ChunkCluster } from '../engine/cold/testing/chunk-cluster.ts';
 import { checkpointWith } from '../engine/recovery/backup/testing/checkpoints.ts';
-import { rebuildContext } from '../engine/recovery/restore/testing/rebuild-in-memory.ts';
+import { restoreContext } from '../engine/recovery/restore/testing/restore-in-memory.ts';
 import { ObjectStoreError } from '../ports/object-store.ts';
 import { checkPages } from '../services/admin/object-store-check/list-checks.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
-import { rebuildClusterAt } from './cluster-rebuild.ts';
+import { restoreClusterAt } from './restore-volumes.ts';
 
 vi.mock('../services/admin/object-store-check/list-checks.ts', { spy: true });
 vi.mock('../threads/shared/open-retrying-store.ts');
@@ -30,8 +30,8 @@ it.each([
   async (test) => {
     const old = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9 });
     await checkpointWith(old, 'a');
-    const from = rebuildContext(old.bucket, old.cluster.nowMs).from.objects;
-    const to = rebuildContext(new MemoryBucket(), old.cluster.nowMs).to.objects;
+    const from = restoreContext(old.bucket, old.cluster.nowMs).from.objects;
+    const to = restoreContext(new MemoryBucket(), old.cluster.nowMs).to.objects;
     if (test.failing === 'pages') vi.mocked(checkPages).mockResolvedValueOnce({ isPassed: false, detail: 'a gap' });
     else if (test.failing !== undefined)
       vi.spyOn(to, test.failing).mockRejectedValue(new ObjectStoreError('unavailable', 'injected failure'));
@@ -40,7 +40,7 @@ it.each([
     const loaded = loadConfig({ argv: [...self, '--objectStore.url=s3://new'], env: {}, file: undefined });
     if (!('config' in loaded)) throw new Error(JSON.stringify(loaded));
     const { config } = loaded;
-    const rebuilt = rebuildClusterAt({
+    const rebuilt = restoreClusterAt({
       from: { ...config.objectStore, url: 's3://old' },
       nodes: [{ config, dataDir: 'unused' }],
       cluster: undefined,

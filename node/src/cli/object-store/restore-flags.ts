@@ -6,13 +6,13 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { OptionTable, RawValues } from '@shortlink/common/config/options.ts';
 import { backupStoreSettings } from '../../config/backup-options.ts';
 import type { Config } from '../../config/options.ts';
-import { flagNames } from '../../engine/recovery/restore/rebuild-context.ts';
-import type { SettingNames } from '../../engine/recovery/restore/rebuild-context.ts';
-import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
+import { flagNames } from '../../engine/recovery/restore/restore-context.ts';
+import type { SettingNames } from '../../engine/recovery/restore/restore-context.ts';
+import type { RestoreRequest } from '../../offline/restore-volumes.ts';
 import { parseRestoreTime } from './restore-time.ts';
 
 /** Flags shared by the commands that restore a lost cluster. */
-export const rebuildFlags = {
+export const restoreFlags = {
   cluster: { kind: 'string', help: 'ID of the lost cluster, if --from contains several clusters or their backups.' },
   at: {
     kind: 'string',
@@ -65,7 +65,7 @@ export const rebuildFlags = {
 } as const satisfies OptionTable;
 
 type Choice = Pick<
-  RebuildRequest,
+  RestoreRequest,
   | 'from'
   | 'backups'
   | 'cluster'
@@ -84,8 +84,8 @@ type Choice = Pick<
  * Validates the flags and returns the restore source and mode. `config` is the configuration of a new node.
  * @throws CliError
  */
-export function rebuildChoice(
-  flags: RawValues<typeof rebuildFlags>,
+export function restoreChoice(
+  flags: RawValues<typeof restoreFlags>,
   url: string,
   config: Config,
   names: SettingNames = flagNames,

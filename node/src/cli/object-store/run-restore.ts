@@ -7,19 +7,19 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import type { LinkCount } from '../../engine/recovery/restore/count-links.ts';
 import type { OtherCluster } from '../../engine/recovery/restore/other-clusters.ts';
-import type { RebuildReport } from '../../engine/recovery/restore/rebuild-cluster.ts';
-import { flagNames, RebuildError } from '../../engine/recovery/restore/rebuild-context.ts';
-import type { SettingNames } from '../../engine/recovery/restore/rebuild-context.ts';
+import type { RestoreReport } from '../../engine/recovery/restore/restore-cluster.ts';
+import { flagNames, RestoreError } from '../../engine/recovery/restore/restore-context.ts';
+import type { SettingNames } from '../../engine/recovery/restore/restore-context.ts';
 import type { RestoreSummary } from '../../engine/recovery/restore/restore-summary.ts';
-import type { RebuildRequest } from '../../offline/cluster-rebuild.ts';
+import type { RestoreRequest } from '../../offline/restore-volumes.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { undoneParagraphs } from './undone-text.ts';
 
 /** Runs a restore, shows its progress and warnings, and converts its errors. @throws CliError */
-export async function runRebuild<Result>(
+export async function runRestore<Result>(
   io: Io,
-  rebuild: (output: Pick<RebuildRequest, 'onProgress' | 'onWarning'>) => Promise<Result>,
+  rebuild: (output: Pick<RestoreRequest, 'onProgress' | 'onWarning'>) => Promise<Result>,
   names: SettingNames = flagNames,
 ): Promise<Result> {
   try {
@@ -28,7 +28,7 @@ export async function runRebuild<Result>(
       onWarning: (warning) => io.err(`shortlink: warning: ${warning}`),
     });
   } catch (error) {
-    if (error instanceof RebuildError) throw new CliError('failed', error.explain(names), { cause: error });
+    if (error instanceof RestoreError) throw new CliError('failed', error.explain(names), { cause: error });
     if (error instanceof ObjectStoreError)
       throw new CliError(error.retryable ? 'unavailable' : 'failed', error.message, { cause: error });
     throw error;
@@ -70,7 +70,7 @@ function linksText({ links, linksAreEstimated }: LinkCount): string {
  * state, and is otherwise returned as a paragraph for the report.
  */
 export function warnOfRollback(
-  { atMs, backup }: Pick<RebuildRequest, 'atMs' | 'backup'>,
+  { atMs, backup }: Pick<RestoreRequest, 'atMs' | 'backup'>,
   { from, imported, shards, newerCheckpointAtMs, isSourceSuperseded, ...summary }: RestoreSummary,
   io: Io,
 ): readonly string[] {
@@ -98,7 +98,7 @@ export function contentsText({ links, linksAreEstimated, backupAtMs, shards }: R
 }
 
 /** Shows the time that each shard was restored to. */
-export function shardTable({ shards }: RebuildReport): string {
+export function shardTable({ shards }: RestoreReport): string {
   const rows = shards.map((shard) => [
     String(shard.shard),
     String(shard.chunks),
@@ -110,7 +110,7 @@ export function shardTable({ shards }: RebuildReport): string {
 }
 
 /** Describes the result, such as "backup nightly of cluster A was rebuilt as cluster B". */
-export function outcomeText(report: RebuildReport, isCopy: boolean): string {
+export function outcomeText(report: RestoreReport, isCopy: boolean): string {
   return `${sourceText(report)} was ${isCopy ? 'copied' : 'rebuilt'} as cluster ${report.clusterId}`;
 }
 
@@ -119,7 +119,7 @@ export function supersededParagraphs({ superseded }: RestoreSummary): readonly s
 }
 
 /** Prints the warnings of a dry run, and returns its report. */
-export function reportDryRun(choice: Pick<RebuildRequest, 'atMs' | 'backup'>, summary: RestoreSummary, io: Io): string {
+export function reportDryRun(choice: Pick<RestoreRequest, 'atMs' | 'backup'>, summary: RestoreSummary, io: Io): string {
   printProblems(summary, io);
   return [
     `dry run: ${sourceText(summary)} would be restored from the ${summary.backup === undefined ? 'object' : 'backup'} store`,

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
 import { loadConfig } from '../../config/load.ts';
-import { rebuildChoice } from './rebuild-flags.ts';
+import { restoreChoice } from './restore-flags.ts';
 import { parseRestoreTime } from './restore-time.ts';
 
-type Flags = Parameters<typeof rebuildChoice>[0];
+type Flags = Parameters<typeof restoreChoice>[0];
 
 function choose(flags: Partial<Flags>, from: string, ...options: readonly string[]) {
   const argv = [
@@ -16,7 +16,7 @@ function choose(flags: Partial<Flags>, from: string, ...options: readonly string
   const loaded = loadConfig({ argv: [...argv, ...options], env: {}, file: undefined });
   if ('problems' in loaded) throw new Error(loaded.problems.map(({ message }) => message).join());
   const none = { cluster: undefined, at: undefined, backup: undefined, copy: false, adopt: false, again: false };
-  return rebuildChoice(
+  return restoreChoice(
     { ...none, 'dry-run': false, exact: false, 'skip-damaged': false, 'take-over': false, ...flags },
     from,
     loaded.config,

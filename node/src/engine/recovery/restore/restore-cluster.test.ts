@@ -11,9 +11,9 @@ import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
 import { readBackup } from './read-backup.ts';
-import { RebuildError } from './rebuild-context.ts';
-import { rebuildContext, rebuildInMemory } from './testing/rebuild-in-memory.ts';
-import type { RebuiltInMemory } from './testing/rebuild-in-memory.ts';
+import { RestoreError } from './restore-context.ts';
+import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
+import type { RestoredInMemory } from './testing/restore-in-memory.ts';
 
 let dedup = 1_000_000;
 function remove(code: string): Command {
@@ -59,13 +59,13 @@ async function oldCluster(options: Partial<ChunkClusterOptions> = {}): Promise<C
 
 async function rebuild(
   old: ChunkCluster,
-  options: Parameters<typeof rebuildInMemory>[2] = {},
+  options: Parameters<typeof restoreInMemory>[2] = {},
   nodes = 1,
-): Promise<RebuiltInMemory> {
-  return rebuildInMemory(rebuildContext(old.bucket, old.cluster.nowMs, dedup++), nodes, options);
+): Promise<RestoredInMemory> {
+  return restoreInMemory(restoreContext(old.bucket, old.cluster.nowMs, dedup++), nodes, options);
 }
 
-async function started(old: ChunkCluster, { platters }: RebuiltInMemory): Promise<ChunkCluster> {
+async function started(old: ChunkCluster, { platters }: RestoredInMemory): Promise<ChunkCluster> {
   return ChunkCluster.start({ nodes: platters.length, bucket: old.bucket, platters });
 }
 
@@ -90,7 +90,7 @@ describe('a restored cluster', () => {
     const { report } = made;
     expect(report).toMatchObject({ problems: [], damaged: [], adopted: false });
     expect(report.shards).toMatchObject([{ shard: 1, checkpointRows: 8, asOfMs: expect.any(Number) as number }]);
-    const { map } = await readBackup(rebuildContext(old.bucket, old.cluster.nowMs, dedup++), report.clusterId);
+    const { map } = await readBackup(restoreContext(old.bucket, old.cluster.nowMs, dedup++), report.clusterId);
     expect(map.level, 'the restored rows may use the formats of that level').toBe(newestLevel);
     const fresh = await started(old, made);
     const ids = new Set(fresh.cluster.engines.map(({ nodeId }) => nodeId));
@@ -191,9 +191,9 @@ describe('a restore', () => {
     const old = await oldCluster();
     const [first, second] = [new MemoryBucket(), new MemoryBucket()];
     const into = async (bucket: MemoryBucket, options: Parameters<typeof rebuild>[1] = {}) => {
-      const context = rebuildContext(old.bucket, old.cluster.nowMs, dedup++);
+      const context = restoreContext(old.bucket, old.cluster.nowMs, dedup++);
       const toUrl = bucket === first ? 's3://first' : 's3://second';
-      return rebuildInMemory({ ...context, to: rebuildContext(bucket, 0).to, toUrl }, 1, options);
+      return restoreInMemory({ ...context, to: restoreContext(bucket, 0).to, toUrl }, 1, options);
     };
     const broken = into(first, { openVolumes: async () => Promise.reject(new Error('the disk is full')) });
     await expect(broken).rejects.toThrow('the disk is full');
@@ -206,9 +206,9 @@ describe('a restore', () => {
   it('rejects a new target store if the cluster was already restored into the source store', async () => {
     const old = await oldCluster();
     const { clusterId } = (await rebuild(old)).report;
-    const other = { to: rebuildContext(new MemoryBucket(), 0).to, toUrl: 's3://other' };
-    const context = { ...rebuildContext(old.bucket, old.cluster.nowMs, dedup++), ...other };
-    await expect(rebuildInMemory(context, 1)).rejects.toThrow(
+    const other = { to: restoreContext(new MemoryBucket(), 0).to, toUrl: 's3://other' };
+    const context = { ...restoreContext(old.bucket, old.cluster.nowMs, dedup++), ...other };
+    await expect(restoreInMemory(context, 1)).rejects.toThrow(
       `as cluster ${clusterId} was already started in the --from object store`,
     );
   });
@@ -291,7 +291,7 @@ describe('a restore', () => {
     const [chunk = ''] = old.objects('/chunks/');
     old.bucket.corrupt(chunk, 100);
     const failed = await rebuild(old).catch((error: unknown) => error);
-    expect(failed).toBeInstanceOf(RebuildError);
+    expect(failed).toBeInstanceOf(RestoreError);
     expect(String(failed)).toContain(`1 of ${old.objects('/chunks/').length / 2} chunks are missing or corrupt`);
     const made = await rebuild(old, { skipDamaged: true });
     expect(made.report.damaged).toMatchObject([{ name: chunk }]);
@@ -301,7 +301,7 @@ describe('a restore', () => {
 
   it('fails even with skipDamaged if a chunk is intact but its new copy is corrupt', async () => {
     const old = await oldCluster();
-    const context = rebuildContext(old.bucket, old.cluster.nowMs, dedup++);
+    const context = restoreContext(old.bucket, old.cluster.nowMs, dedup++);
     const known = new Set(old.objects('/chunks/'));
     const { objects } = context.to;
     const getRange = objects.getRange.bind(objects);
@@ -310,7 +310,7 @@ describe('a restore', () => {
       known.add(name);
       return getRange(name, range, options);
     };
-    await expect(rebuildInMemory(context, 1, { skipDamaged: true })).rejects.toThrow(
+    await expect(restoreInMemory(context, 1, { skipDamaged: true })).rejects.toThrow(
       /is intact, but its copy is corrupt/,
     );
   });
