@@ -24,4 +24,9 @@ interface DeliberateDifference {
   readonly histories?: readonly (KnownDifference & { readonly example: string })[];
 }
 
-export const deliberateDifferences: readonly DeliberateDifference[] = [];
+export const deliberateDifferences: readonly DeliberateDifference[] = [
+  {
+    step: 'The metric `shortlink_node_writable`',
+    interfaces: ['metrics > shortlink_node_writable > was removed'],
+  },
+];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks the guarantees about access and printed links in generated histories on in-process servers. See "Generated
 // histories" in docs/testing.md.
-import { newestLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { afterAll, expect, test } from 'vitest';
 import { requiredRoutes } from './testing/histories/coverage.ts';
 import { startIdentityProvider } from './testing/histories/drivers/identity-provider.ts';
@@ -11,14 +11,13 @@ import type { Outcome, Plan } from './testing/histories/history.ts';
 import { regressions, riskyHistories } from './testing/histories/past-faults.ts';
 import { fullTierSeeds } from './testing/histories/seeds.ts';
 import { tours } from './testing/histories/tours.ts';
-import { levelOf } from './tools/releases.ts';
 
 const timeout = 300_000;
 const provider = await startIdentityProvider();
 afterAll(async () => provider[Symbol.asyncDispose]());
 
-async function run(plan: Plan, formedForLevel = newestLevel) {
-  await using history = new History(await InProcess.start(provider, formedForLevel));
+async function run(plan: Plan, level = newestLevel) {
+  await using history = new History(await InProcess.start(provider, level));
   const violations = await history.run(plan);
   return { violations, text: history.text, outcomes: history.outcomes };
 }
@@ -32,11 +31,11 @@ function rejectionsIn(outcomes: readonly Outcome[]): readonly string[] {
  * which is raised at a random step.
  */
 async function checkSeed(seed: number): Promise<void> {
-  const level = seed % 6 === 1 ? levelOf('0.7.0') : newestLevel;
+  const level = seed % 6 === 1 ? minimumLevel : newestLevel;
   const { violations, text } = await run({ seed, length: 40 }, level);
   if (violations.length === 0) return;
   const shortest = await shrink(text, async (shorter) => (await run(shorter, level)).violations[0] === violations[0]);
-  expect.fail(`${violations.join('\n')}\nin a cluster formed for level ${level}, after: ${shortest}`);
+  expect.fail(`${violations.join('\n')}\nin a cluster formed at level ${level}, after: ${shortest}`);
 }
 
 test('every writing operation and command has a step that succeeds, or a reason', { timeout }, async () => {

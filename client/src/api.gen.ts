@@ -2925,7 +2925,7 @@ export interface LinkCheck {
 
 export interface LinkChecks {
   readonly links: ReadonlyArray<LinkCheck>;
-  /** A destination counts as dead once consecutive reports of its link have named it for an hour or more. Takes effect at feature level 12. */
+  /** A destination counts as dead once consecutive reports of its link have named it for an hour or more. */
   readonly unreachable?: ReadonlyArray<UnreachableLink>;
 }
 

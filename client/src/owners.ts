@@ -51,8 +51,8 @@ export class OwnerResolver {
 export async function findPeople(api: Methods, text: string): Promise<readonly FoundPerson[]> {
   const { owners } = await api.resolveOwners({ name: [`person:${text}`], matching: 'none' });
   const people: FoundPerson[] = [];
-  for (const { userId, creatorIds = [], emailUnverified = false } of owners[0]?.candidates ?? [])
-    if (userId !== undefined) people.push({ ...(await api.getUser({ id: userId })), creatorIds, emailUnverified });
+  for (const { userId, creatorIds = [] } of owners[0]?.candidates ?? [])
+    if (userId !== undefined) people.push({ ...(await api.getUser({ id: userId })), creatorIds });
   // A candidate may also have chosen the text as their name.
   const isAddress = (email = ''): boolean => emailAddress.test(email) && normalAddress(email) === normalAddress(text);
   return people.filter(({ id, formerIds = [], email }) => id === text || formerIds.includes(text) || isAddress(email));

@@ -10,6 +10,11 @@ export interface Files {
 /** Such as `0.2.0` or `0.2.0-dev`. */
 export const releaseNumber: string = manifest.version;
 
+/** Compares the parts of a version as numbers, not as text. */
+export function isOlder(version: string, release: string): boolean {
+  return version.localeCompare(release, 'en', { numeric: true }) < 0;
+}
+
 const commitDigits = /^([\da-f]{12})[\da-f]{28}/;
 
 /**

@@ -59,7 +59,6 @@ function nodeSeries(index: number): Series[] {
     ...[0, 1, 2].map((member) => metric('member_reachable', 1, `name="links-${member}"`)),
     ...(index === 0 ? [metric('member_down', 0, 'name="links-2"')] : []),
     ...['0.1', '1', '+Inf'].map((le) => metric('redirect_seconds_bucket', 600, `le="${le}"`)),
-    metric('writable', 1),
     metric('proposals_total', 60, 'result="committed"'),
     metric('proposals_total', 0, 'result="timeout"'),
     metric('backup_last_seconds', 60),
@@ -99,11 +98,7 @@ const healthy: readonly Series[] = [
 
 const gone = (series: RegExp): Change => [series, 'gone'];
 const set = (series: RegExp, value: number): Change => [series, value];
-const quorumLost = [
-  gone(/links-[12]|voters|checkpoint/),
-  set(/ready|writable|raft_leader|found/, 0),
-  set(/health_problem/, 1),
-];
+const quorumLost = [gone(/links-[12]|voters|checkpoint/), set(/ready|raft_leader|found/, 0), set(/health_problem/, 1)];
 
 const scenarios: readonly Scenario[] = [
   ...['cluster', 'node', 'operator'].flatMap((dashboard): Scenario[] => [
@@ -143,8 +138,8 @@ const scenarios: readonly Scenario[] = [
   [
     'cluster',
     'one shard has no metrics from any replica',
-    [gone(/shard="2"/), set(/writable/, 0)],
-    ['Failed writes', 'Backup age', 'Leaderless', 'Voters down', 'Checkpoint', 'Corruption'],
+    [gone(/shard="2"/), set(/ready/, 0)],
+    ['Readiness', 'Failed writes', 'Backup age', 'Leaderless', 'Voters down', 'Checkpoint', 'Corruption'],
   ],
   ['cluster', 'a shard was split or has moved to another region', [gone(/shard="2"/)], []],
   ['cluster', 'only the meta group has no leader', [set(/raft_leader.*shard="0"/, 0)], ['Meta leader']],
@@ -159,7 +154,7 @@ const scenarios: readonly Scenario[] = [
   ['cluster', 'redirects are slow', [set(/le="0.1"/, 300)], ['p99 latency']],
   ['cluster', 'one node reports a data problem', [set(/health_problem.*links-2/, 1)], ['Problems']],
   ['cluster', 'one node does not report its health', [gone(/health_problem.*links-2/)], ['Problems']],
-  ['node', 'a pod does not respond', [set(/^up.*links-2/, 0), gone(/links-2/)], ['Ready', 'Writable']],
+  ['node', 'a pod does not respond', [set(/^up.*links-2/, 0), gone(/links-2/)], ['Ready']],
   ['node', 'a pod has restarted', [set(/start_time.*links-2/, 660)], ['Uptime']],
   ['node', 'a disk is full and stalled', [set(/(?:free|withheld).*links-2/, 1)], ['Free disk', 'Stalled']],
   ['node', 'a replica has diverged', [set(/healthy.*links-2/, 0)], ['Diverged']],

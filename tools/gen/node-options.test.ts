@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import type { NumberSpec, OptionSpec } from '@shortlink/common/config/option-values.ts';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -16,9 +15,6 @@ import { readCrd } from './crd-source.ts';
 const root = dirname(dirname(import.meta.dirname));
 const crd = readCrd(root);
 const specs: NodeOptionTable = options;
-
-const readJson = (path: string): unknown => JSON.parse(readFileSync(join(root, path), 'utf8'));
-const releaseOf = (version: string): string => version.split('.', 2).join('.');
 
 function schemaAt(path: string): DescribedSchema {
   let at: DescribedSchema | undefined = crd;
@@ -59,14 +55,6 @@ describe('node options', () => {
   test('no two options name the same field', () => {
     const withField = Object.keys(specs).filter((name) => specs[name]?.field !== undefined);
     expect(Object.values(nodeOptions)).toEqual(withField);
-  });
-
-  test('only an option that the last release lacks names the next release', () => {
-    const last = releaseOf(Object.keys(readJson('compat/releases.json') as object).at(-1) ?? '');
-    const { parts } = readJson(`compat/${last}/interfaces/options.json`) as { parts: { node: { parts: object } } };
-    const next = releaseOf((readJson('package.json') as { version: string }).version);
-    for (const [name, { since }] of Object.entries(specs))
-      expect(since, name).toBe(name in parts.node.parts ? undefined : next);
   });
 
   const withAuto = new Set(['objectStore.pathStyle', 'backup.pathStyle', 'clicks.enabled']);

@@ -148,7 +148,7 @@ export const attentionOperations = {
         unreachable: boundedArray(unreachableLink, checksPerReport)
           .optional()
           .describe(
-            'A destination counts as dead once consecutive reports of its link have named it for an hour or more. Takes effect at feature level 12.',
+            'A destination counts as dead once consecutive reports of its link have named it for an hour or more.',
           ),
       })
       .meta({ id: 'LinkChecks' }),

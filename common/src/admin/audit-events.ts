@@ -24,9 +24,6 @@ export type EventType = (typeof eventTypes)[number];
 /** The types that a list has by default. Clicks can outnumber the changes by far. */
 export const changeTypes: readonly EventType[] = eventTypes.filter((type) => type !== 'link.clicked');
 
-/** The feature level from which clicks have events, and the events of links record their owners and external IDs. */
-export const clickEventLevel = 12;
-
 /** What an event says about an access change. It must never contain a secret. */
 export type EventDetails = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 

@@ -4,8 +4,6 @@
 export interface AttributeSpec {
   /** Identifies the field in stored rows. Never change or reuse a tag. */
   readonly tag: number;
-  /** The feature level that the field requires, if that is above the minimum. */
-  readonly level?: number;
   /** `line`: one line of text. `text`: any number of lines. `labels`: a list of short, case-insensitive names. */
   readonly kind: 'line' | 'text' | 'labels';
   /** The maximum UTF-8 size of the text, or of each label. */
@@ -20,7 +18,7 @@ export interface PublicAttributeSpec extends AttributeSpec {
   readonly label: string;
 }
 
-export type StoredSpec = Pick<AttributeSpec, 'tag' | 'level'> & {
+export type StoredSpec = Pick<AttributeSpec, 'tag'> & {
   readonly apiName?: string;
   readonly description?: string;
 } & (
@@ -29,7 +27,7 @@ export type StoredSpec = Pick<AttributeSpec, 'tag' | 'level'> & {
     | { readonly kind: 'flag' | 'rules' }
   );
 
-export interface BooleanOptionSpec extends Pick<AttributeSpec, 'tag' | 'level' | 'flag' | 'description'> {
+export interface BooleanOptionSpec extends Pick<AttributeSpec, 'tag' | 'flag' | 'description'> {
   readonly kind: 'flag';
   /** The name of the option in the console. */
   readonly label: string;

@@ -3,7 +3,6 @@
 // these tables.
 import { assert, defined } from '../assert.ts';
 import { fitsUtf8, utf8Length } from '../bytes.ts';
-import { minimumLevel } from '../levels.ts';
 import type {
   AttributeSpec,
   BooleanOptionSpec,
@@ -47,7 +46,6 @@ export const publicAttributes = {
   },
   externalId: {
     tag: 22,
-    level: 12,
     kind: 'line',
     maxBytes: 255,
     flag: 'external-id',
@@ -56,7 +54,6 @@ export const publicAttributes = {
   },
   cardTitle: {
     tag: 23,
-    level: 12,
     kind: 'line',
     maxBytes: 512,
     flag: 'card-title',
@@ -65,7 +62,6 @@ export const publicAttributes = {
   },
   cardDescription: {
     tag: 24,
-    level: 12,
     kind: 'line',
     maxBytes: 1024,
     flag: 'card-description',
@@ -74,7 +70,6 @@ export const publicAttributes = {
   },
   cardImageUrl: {
     tag: 25,
-    level: 12,
     kind: 'line',
     maxBytes: 2048,
     flag: 'card-image-url',
@@ -115,7 +110,6 @@ export const booleanOptions = {
   },
   reportClicks: {
     tag: 21,
-    level: 12,
     kind: 'flag',
     flag: 'report-clicks',
     label: 'Report clicks',
@@ -290,12 +284,6 @@ export type LinkAttributeChanges = { readonly [Name in LinkAttributeName]?: Link
 export function apiNameOf(name: LinkAttributeName): string {
   const spec: StoredSpec = linkAttributes[name];
   return spec.apiName ?? name;
-}
-
-/** Returns the lowest feature level at which an attribute may be written. */
-export function levelOfAttribute(name: LinkAttributeName): number {
-  const spec: StoredSpec = linkAttributes[name];
-  return spec.level ?? minimumLevel;
 }
 
 /** Lists the attributes that are not undefined in a link. */

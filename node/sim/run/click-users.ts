@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { partitionOf } from '../../src/core/links/clicks/rows/click-records.ts';
 import { seriesRoutingKey } from '../../src/core/statemachine/rows/series-row.ts';
-import { hasClickEvents } from '../../src/services/admin/audit-log/click-event-level.ts';
 import type { EventPage } from '../../src/services/admin/audit-log/events.ts';
 import { overviewSeries } from '../../src/services/analytics/click-storage/click-series.ts';
 import { ClickFolder } from '../../src/services/analytics/clicks/fold/click-folder.ts';
@@ -130,7 +129,7 @@ export class ClickUsers {
     }
     const number = this.#processes.indexOf(process);
     const group = Math.floor(number / processesPerSeries);
-    const reportClicks = this.#hasEvents && hasClickEvents(gateway.tools.shards);
+    const reportClicks = this.#hasEvents;
     const code = `${random.pick(prefixes)}${reportClicks ? 'r' : 'v'}${group}`;
     const link = { code, createRevision: 1, creatorId: `owner${group}`, reportClicks };
     if (reportClicks) this.#reporting.set(code, linkSeries(link));

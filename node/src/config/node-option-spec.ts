@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { OptionSpec } from '@shortlink/common/config/option-values.ts';
 
-/** Defines a node option. `make fix` generates the operator's tables from `since` and `field`. */
+/** Defines a node option. `make fix` generates the operator's table from `field`. */
 export type NodeOptionSpec = OptionSpec & {
-  /** Set only if the previous release lacks the option, so that the operator can report that its nodes ignore it. */
-  readonly since?: `${number}.${number}`;
   /**
    * The ShortLinkCluster field that sets the option, with the same default and bounds. Undefined if the operator derives
    * the value from the pod and its files, or if the option is rarely needed and can be set through the pod template.

@@ -68,7 +68,6 @@ export const nodeOptions = {
       'shuts down and a starting node waits. Reloaded when it changes.',
   },
   'node.declaredFile': {
-    since: '0.11',
     field: undefined,
     kind: 'string',
     path: true,

@@ -189,7 +189,6 @@ export const options = {
     help: 'Listen address for connections from other nodes. Outside loopback, it requires tls.peer.{caFile,certFile,keyFile}.',
   },
   'peer.allowPlaintext': {
-    since: '0.11',
     field: undefined,
     kind: 'bool',
     default: false,

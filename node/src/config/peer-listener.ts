@@ -18,10 +18,7 @@ export function defaultPeerAddress(raw: RawConfig): string {
   return formatHostPort({ host: isAlone && isLoopback(host) ? host : '0.0.0.0', port: peerPort });
 }
 
-/**
- * Returns why a node must not listen for peers. The message names the opt-out as an environment variable, because the
- * previous release ignores an unknown variable, but would not start with an unknown flag or key in its file.
- */
+/** Returns why a node must not listen for peers. */
 export function openPeerPort({ peer, tls }: Pick<Config, 'peer' | 'tls'>): string | undefined {
   const { host = '', port = peerPort } = parseHostPort(peer.address) ?? {};
   if (isLoopback(host) || tls.peer.certFile !== '' || peer.allowPlaintext) return undefined;

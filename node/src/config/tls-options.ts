@@ -27,7 +27,6 @@ export const tlsOptions = {
     help: 'PEM file with this node’s private key.',
   },
   'tls.peer.allowedNames': {
-    since: '0.11',
     field: undefined,
     kind: 'list',
     default: [],

@@ -63,3 +63,9 @@ export const coldExpiryLevel = 7;
 
 /** The result of `purgeLink`, which is stored for retries, names the link's click series. */
 export const clickResetLevel = 9;
+
+/** The event of a link records its owners and its external ID. */
+export const clickEventLevel = 12;
+
+/** The refresh of a stream adds `ttlMarginMs`, and an append keeps that margin. */
+export const ttlMarginLevel = 12;

@@ -103,9 +103,9 @@ test('a draining node reports that it is not ready, and keeps serving the probe 
 
 test('the "ready" and "writable" gauges agree with /readyz', async () => {
   const gauges = async () => (await get('/metrics')).text.match(/^shortlink_node_(?:ready|writable) .*/gm);
-  expect(await gauges()).toEqual(['shortlink_node_ready 1', 'shortlink_node_writable 1']);
+  expect(await gauges()).toEqual(['shortlink_node_ready 1']);
   await server.drain();
-  expect(await gauges()).toEqual(['shortlink_node_ready 0', 'shortlink_node_writable 0']);
+  expect(await gauges()).toEqual(['shortlink_node_ready 0']);
 });
 
 test('liveness is independent of readiness', async () => {

@@ -42,10 +42,7 @@ export class MetricsHub {
 
   /** Returns all metrics in the Prometheus text format. `readiness` is the current state of `/readyz`. */
   async render(readiness?: { readonly ready: boolean }): Promise<string> {
-    if (readiness !== undefined) {
-      this.#local.set('shortlink_node_ready', readiness.ready ? 1 : 0);
-      this.#local.set('shortlink_node_writable', readiness.ready ? 1 : 0);
-    }
+    if (readiness !== undefined) this.#local.set('shortlink_node_ready', readiness.ready ? 1 : 0);
     const ofWorkers = [...this.#latest.values(), ...this.#ended].map(snapshotOfReport);
     const snapshots = [this.#atZero, this.#local.snapshot(), ...ofWorkers];
     const ofThreads = await AggregatorRegistry.aggregate(snapshots).metrics();

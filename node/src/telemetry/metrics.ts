@@ -71,12 +71,6 @@ export const nodeMetrics = {
     merge: 'max',
     help: '1 while the node can serve redirects.',
   },
-
-  shortlink_node_writable: {
-    type: 'gauge',
-    merge: 'max',
-    help: 'An alias of shortlink_node_ready.',
-  },
   shortlink_node_state_hash_mismatches_total: {
     type: 'counter',
     help: 'State hash mismatches between a replica on this node and its leader.',

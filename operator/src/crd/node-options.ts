@@ -133,10 +133,3 @@ export const nodeOptions = {
   'spec.limits.storeCacheSize': 'rocksdb.cacheBytes',
   'spec.limits.memtableSize': 'rocksdb.memtableBytes',
 } as const;
-
-/** The options that the previous release lacks, with the release that introduces each. */
-export const optionReleases: Readonly<Partial<Record<string, string>>> = {
-  'node.declaredFile': '0.11',
-  'peer.allowPlaintext': '0.11',
-  'tls.peer.allowedNames': '0.11',
-};

@@ -66,9 +66,6 @@ export const nodeContainer = 'node';
 /** Name of the init container that restores a volume. */
 export const rebuildContainer = 'rebuild';
 
-/** A variable of the init container with `bootstrap.fromObjectStore.discard`. Older images would reject a flag. */
-export const discardVariable = 'RESTORE_DISCARD';
-
 /** The readiness probe path that also succeeds while a node can serve only stale redirects. */
 export const staleReadinessPath = '/readyz?allow=stale';
 

@@ -6,7 +6,6 @@ import { withDefaultRequests } from './container-resources.ts';
 import { podMetadata } from './declared-metadata.ts';
 import { isFields, mergePod } from './merge.ts';
 import {
-  discardVariable,
   keptByArgoCd,
   nodeContainer,
   objectLabels,
@@ -266,7 +265,6 @@ function identityFlags(cluster: ClusterInput): readonly string[] {
  */
 function rebuildSpec(cluster: ClusterInput, args: readonly string[]): Fields {
   const { pod } = cluster;
-  const discard = discardedClusters(cluster);
   return {
     initContainers: [
       {
@@ -276,12 +274,7 @@ function rebuildSpec(cluster: ClusterInput, args: readonly string[]): Fields {
         command: ['shortlink'],
         args,
         // The UID makes a rejection permanent for this resource.
-        env: [
-          podNameVariable,
-          { name: 'RESTORE_RESOURCE_UID', value: cluster.uid },
-          ...(discard === undefined ? [] : [{ name: discardVariable, value: discard }]),
-          ...optionVariables(pod),
-        ],
+        env: [podNameVariable, { name: 'RESTORE_RESOURCE_UID', value: cluster.uid }, ...optionVariables(pod)],
         resources: withDefaultRequests(pod.resources),
         securityContext: restricted,
         volumeMounts: mounted(cluster).mounts,
@@ -323,7 +316,7 @@ function containerNamed(containers: unknown, name: string): Fields | undefined {
 export function rebuildArguments(cluster: ClusterInput): readonly string[] | undefined {
   const { rebuild } = cluster;
   if (rebuild === undefined) return undefined;
-  const { url, clusterId, at, backup, copy, takeOver, exact, adopt, skipDamaged, again } = rebuild;
+  const { url, clusterId, at, backup, copy, takeOver, exact, adopt, skipDamaged, again, discard = [] } = rebuild;
   const flags = [
     ...(url === undefined ? [] : [`--from=${url}`]),
     ...(clusterId === undefined ? [] : [`--cluster=${clusterId}`]),
@@ -335,13 +328,9 @@ export function rebuildArguments(cluster: ClusterInput): readonly string[] | und
     ...(adopt ? ['--adopt'] : []),
     ...(skipDamaged ? ['--skip-damaged'] : []),
     ...(again ? ['--again'] : []),
+    ...(discard.length === 0 ? [] : [`--discard=${discard.join(',')}`]),
   ];
   return ['cluster', 'rebuild-volume', ...identityFlags(cluster), ...flags];
-}
-
-/** Returns the value of `discardVariable`, if any. */
-export function discardedClusters({ rebuild }: ClusterInput): string | undefined {
-  return rebuild?.discard?.join(',') || undefined;
 }
 
 /** Returns the pod's termination grace period: the node's shutdown limits plus a margin. */

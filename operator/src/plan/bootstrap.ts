@@ -13,10 +13,7 @@ export function planBootstrap({ pods, statefulSet }: Observed, intent: Intent): 
     return { steps: [] };
   const steps = pods
     .filter(({ isDeleting, isFenced }) => !isDeleting && !isFenced)
-    .filter(
-      ({ rebuildArguments, discard }) =>
-        rebuildArguments?.join(' ') !== intent.rebuildArguments?.join(' ') || discard !== intent.discard,
-    )
+    .filter(({ rebuildArguments }) => rebuildArguments?.join(' ') !== intent.rebuildArguments?.join(' '))
     .map(({ name, uid, resourceVersion }): Step => ({
       action: { kind: 'deletePod', pod: name, version: { uid, resourceVersion } },
       reason: 'spec.bootstrap has changed, and the cluster has not formed yet',

@@ -28,7 +28,6 @@ const intent: Intent = {
   deletesVolumes: false,
   fencedPods: [],
   drainedPods: [],
-  newerFields: [],
   level: undefined,
   tls,
 };

@@ -17,13 +17,6 @@ export interface TlsIntent {
   readonly renewBeforeMs: number;
 }
 
-/** A field of the spec that nodes of the previous release ignore. */
-export interface NewerField {
-  readonly field: string;
-  /** The first release that supports the field, as `MAJOR.MINOR`. */
-  readonly release: string;
-}
-
 /**
  * The planner's view of the spec. It contains the settings that take several ordered steps to apply, such as the number
  * and version of the pods.
@@ -48,8 +41,6 @@ export interface Intent {
   readonly releaseRejection?: string | undefined;
   /** The arguments with which pods restore their volume; undefined if the cluster starts empty. */
   readonly rebuildArguments?: readonly string[] | undefined;
-  /** The clusters that the restore may replace, separated by commas. */
-  readonly discard?: string | undefined;
   readonly volumeBytes: number;
   /** The class to which existing volumes must move; undefined if the spec names none. */
   readonly storageClass?: string | undefined;
@@ -61,8 +52,6 @@ export interface Intent {
   readonly deletesVolumes: boolean;
   /** The pods whose nodes must leave the cluster. The pods themselves are kept. */
   readonly drainedPods: readonly string[];
-  /** The fields set in the spec that the previous release does not support. */
-  readonly newerFields: readonly NewerField[];
   /** The target feature level; undefined if the operator chooses it. */
   readonly level: number | undefined;
   /** Undefined if the operator does not manage caches. */

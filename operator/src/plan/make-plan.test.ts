@@ -14,7 +14,6 @@ const base: Intent = {
   volumeBytes: 1000,
   deletesVolumes: false,
   drainedPods: [],
-  newerFields: [],
   level: undefined,
   isPaused: false,
   isSuspended: false,

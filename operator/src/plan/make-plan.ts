@@ -9,7 +9,6 @@ import type { Intent } from './intent.ts';
 import { awaitReplacedNodes, planCancelledDrains } from './leaving-nodes.ts';
 import { planLevel } from './level.ts';
 import { planRemovedNodes, planLostVolumes, planNodesOut, unreachableAdvice } from './lost-nodes.ts';
-import { rejectNewerFields } from './newer-fields.ts';
 import { claimOf, nodesNamed } from './nodes-of-pods.ts';
 import { planBudget, planOtherObjects, planPodObjects } from './objects.ts';
 import type { Observed } from './observed.ts';
@@ -60,7 +59,6 @@ const nonDisruptive: readonly (readonly [Progress | undefined, Planner])[] = [
   [undefined, planLevel],
   [undefined, planCaches],
   [undefined, planRegions],
-  [undefined, rejectNewerFields],
   [undefined, rejectTooFewInitialNodes],
 ];
 

@@ -42,8 +42,6 @@ export interface PodState extends ObjectVersion {
   readonly objectStoreUrl?: string | undefined;
   /** The arguments of the init container that restores the volume, if the pod has one. */
   readonly rebuildArguments?: readonly string[] | undefined;
-  /** The clusters that the restore may replace, separated by commas. */
-  readonly discard?: string | undefined;
   /** Whether the pod is ready and its node has a quorum. A pod that serves only stale redirects does not count. */
   readonly isReady: boolean;
   /** Whether Kubernetes reports the pod as ready. */

@@ -6,7 +6,7 @@ import { clusterInputOf } from '../desired/cluster-input-of.ts';
 import type { ClusterInput } from '../desired/cluster-input.ts';
 import { claimMetadata } from '../desired/declared-metadata.ts';
 import { declaredAnnotation } from '../desired/names.ts';
-import { discardedClusters, rebuildArguments } from '../desired/pod-template.ts';
+import { rebuildArguments } from '../desired/pod-template.ts';
 import { evictionPolicy } from '../plan/eviction-policy.ts';
 import { makePlan } from '../plan/make-plan.ts';
 import type { CertificatesState, Observed } from '../plan/observed.ts';
@@ -131,7 +131,6 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     templateRejection: [detaches ? undefined : wrongStore, wrongRelease, wrongCertificate].find(Boolean),
     releaseRejection: unsupported?.rejection,
     rebuildArguments: rebuildArguments(wanted.input),
-    discard: discardedClusters(wanted.input),
     keptClass: keptClass(found),
     claimDeclaration: claimMetadata(wanted.input).annotations?.[declaredAnnotation],
     uploadReason: due?.because,

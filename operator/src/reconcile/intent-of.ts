@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { nodeOptionValues } from '../crd/node-option-values.ts';
-import { nodeOptions, optionReleases } from '../crd/node-options.ts';
 import { quantityBytes } from '../crd/quantity.ts';
 import { replicasOf } from '../crd/replicas.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
-import type { Intent, NewerField } from '../plan/intent.ts';
+import type { Intent } from '../plan/intent.ts';
 
 /** Converts a cluster's spec into the planner's `Intent`. */
 export function intentOf(
@@ -19,7 +17,6 @@ export function intentOf(
     | 'uncheckedStore'
     | 'templateRejection'
     | 'rebuildArguments'
-    | 'discard'
     | 'claimDeclaration'
     | 'keptClass'
     | 'releaseRejection'
@@ -36,7 +33,6 @@ export function intentOf(
     hasObjectStore: spec.objectStore !== undefined,
     deletesVolumes: spec.deletionPolicy === 'DeleteVolumes',
     drainedPods: spec.drainedNodes,
-    newerFields: newerFields(cluster),
     level: spec.level === 'Auto' ? undefined : Number(spec.level),
     caches: spec.caches?.map(({ name, size, database }) => ({
       name,
@@ -51,13 +47,4 @@ export function intentOf(
     fencedPods: spec.fencedNodes,
     ...settled,
   };
-}
-
-/** Returns the spec fields that are set to non-default values and that nodes of the previous release would ignore. */
-function newerFields(cluster: ShortLinkCluster): NewerField[] {
-  const values = nodeOptionValues(cluster);
-  return Object.entries(nodeOptions).flatMap(([field, option]) => {
-    const release = optionReleases[option];
-    return release === undefined || values[option] === undefined ? [] : [{ field, release }];
-  });
 }

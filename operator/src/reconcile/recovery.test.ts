@@ -93,10 +93,7 @@ it('a change of bootstrap replaces the pods only until the cluster has formed', 
   expect(await lastArguments()).toEqual(Array(3).fill(undefined));
   const volumes = scene.uids(claims);
   expect(await lastArguments({ again: true })).toEqual(Array(3).fill('--again'));
-  // The image of release 0.10 has no flag for this field.
-  expect(await lastArguments({ again: true, discard: ['ab', 'cd'] })).toEqual(Array(3).fill('--again'));
-  for (const pod of scene.double.core.list(pods))
-    expect(JSON.stringify(pod)).toContain('{"name":"RESTORE_DISCARD","value":"ab,cd"}');
+  expect(await lastArguments({ again: true, discard: ['ab', 'cd'] })).toEqual(Array(3).fill('--discard=ab,cd'));
   expect(await lastArguments()).toEqual(Array(3).fill(undefined));
   expect(await lastArguments({ takeOver: true })).toEqual(Array(3).fill('--take-over'));
   expect((await scene.settle()).status?.clusterID).toBeDefined();

@@ -6,11 +6,11 @@
 // If that node is too new to join the others, it never becomes ready, and the rolling update stops there.
 import { defined } from '@shortlink/common/assert.ts';
 import { levelReleases, minimumLevel } from '@shortlink/common/levels.ts';
+import { isOlder } from '@shortlink/common/version.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { PodInput } from '../desired/cluster-input.ts';
 import { podHashAnnotation } from '../desired/names.ts';
 import { podHash } from '../desired/pod-hash.ts';
-import { isOlder } from '../plan/newer-fields.ts';
 import type { PodState } from '../plan/observed.ts';
 import type { StatefulSetObject } from './kube/kube-views.ts';
 import type { NodeResponse } from './observe/query-nodes.ts';

@@ -6,10 +6,10 @@ import { byOperator, freeDiskShare, ofCluster as c, share } from './queries.ts';
 import { labelTable, valueTable } from './table.ts';
 
 const ready = `sum(shortlink_node_ready{${c}})`;
-const writable = `max(shortlink_node_writable{${c}}) == 1`;
+const anyReady = `max(shortlink_node_ready{${c}}) == 1`;
 const dataLeaders = `shortlink_node_raft_leader{${c}, shard!="0"}`;
-const inRegion = `${writable} and on () shortlink_node_region_info{${c}}`;
-const inReaderRegion = `${writable} and on () shortlink_node_region_info{${c}, role="reader"}`;
+const inRegion = `${anyReady} and on () shortlink_node_region_info{${c}}`;
+const inReaderRegion = `${anyReady} and on () shortlink_node_region_info{${c}, role="reader"}`;
 const staleRedirects = `sum(rate(shortlink_node_redirects_total{${c}, result="stale"}[5m]))`;
 const problems = `shortlink_node_health_problem{${c}}`;
 const redirectLatency = `sum by (le) (rate(shortlink_node_redirect_seconds_bucket{${c}}[5m]))`;
@@ -47,7 +47,7 @@ const visitors: Row = {
     health(
       'Failed writes',
       'percentunit',
-      `(${share('shortlink_node_proposals_total', c, 'result=~"unavailable|overloaded|timeout"', '5m')}) and ${writable}`,
+      `(${share('shortlink_node_proposals_total', c, 'result=~"unavailable|overloaded|timeout"', '5m')}) and ${anyReady}`,
       {
         below: 0.01,
         help: 'Share of the writes that shard leaders could not commit in five minutes. Unavailable if no node can write.',
@@ -63,12 +63,12 @@ const visitors: Row = {
       },
     ),
     // The query looks back one day, so that a shard is still counted after all of its replicas have stopped reporting.
-    // The lookback is disabled while any node is writable. In that case, a shard can be missing only because it was
+    // The lookback is disabled while any node is ready. In that case, a shard can be missing only because it was
     // split or moved to another region.
     health(
       'Leaderless',
       'short',
-      `sum(1 - (max by (shard) (${dataLeaders}) or (0 * max by (shard) (max_over_time(${dataLeaders}[1d])) unless on () ${writable})))`,
+      `sum(1 - (max by (shard) (${dataLeaders}) or (0 * max by (shard) (max_over_time(${dataLeaders}[1d])) unless on () ${anyReady})))`,
       {
         below: 1,
         elsewhereIf: inReaderRegion,
@@ -107,23 +107,23 @@ const data: Row = {
         help: 'States that stop uploads, checkpoints, backups, click commits or retention. Unavailable unless every node reports them.',
       },
     ),
-    health('Corruption', 'short', `${damage.map((query) => `(${query} or vector(0))`).join(' + ')} and ${writable}`, {
+    health('Corruption', 'short', `${damage.map((query) => `(${query} or vector(0))`).join(' + ')} and ${anyReady}`, {
       below: 1,
       help: 'Diverged replicas, nodes that read a missing chunk in 15 minutes, and damaged objects in the last scrub.',
     }),
-    health('Backup age', 's', `(${backupAge}) and ${writable}`, {
+    health('Backup age', 's', `(${backupAge}) and ${anyReady}`, {
       texts: {
         [noBackup]: { text: 'No backups', color: 'orange' },
         [notCurrent]: { text: 'Not current', color: 'red' },
       },
       elsewhereIf: inReaderRegion,
-      disabledIf: `${writable} unless on () shortlink_node_health_problem{${c}, reason="BackupsUnknown"} > 0`,
+      disabledIf: `${anyReady} unless on () shortlink_node_health_problem{${c}, reason="BackupsUnknown"} > 0`,
       help: 'The age of the newest backup. If backups are not current, shortlink backup status shows the cause.',
     }),
-    health('Checkpoint', 's', `max(shortlink_node_checkpoint_age_seconds{${c}}) < inf and ${writable}`, {
+    health('Checkpoint', 's', `max(shortlink_node_checkpoint_age_seconds{${c}}) < inf and ${anyReady}`, {
       below: 900,
       elsewhereIf: inReaderRegion,
-      disabledIf: `${writable} unless on () shortlink_node_hot_bytes{${c}}`,
+      disabledIf: `${anyReady} unless on () shortlink_node_hot_bytes{${c}}`,
       help: 'The age of the oldest shard’s checkpoint. Writes since then would be lost if all volumes were lost. Requires an object store.',
     }),
     health('Meta leader', 'bool_yes_no', `max(shortlink_node_raft_leader{${c}, shard="0"})`, {
@@ -134,7 +134,7 @@ const data: Row = {
     health(
       'Voters down',
       'short',
-      `max(shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}}) and ${writable}`,
+      `max(shortlink_node_raft_voters{${c}} - shortlink_node_raft_voters_connected{${c}}) and ${anyReady}`,
       { below: 1, elsewhereIf: inReaderRegion, help: 'Voters that the leader cannot reach, in the worst shard.' },
     ),
   ],

@@ -13,10 +13,6 @@ const overview: Row = {
       atLeast: 1,
       help: 'All selected nodes pass their readiness check.',
     }),
-    health('Writable', 'bool_yes_no', `min(shortlink_node_writable{${p}} or ${unreachable})`, {
-      atLeast: 1,
-      help: 'All selected nodes can reach the leader of every shard.',
-    }),
     health('Uptime', 's', `time() - max(process_start_time_seconds{${p}})`, {
       atLeast: 300,
       help: 'Time since the latest restart. Red for the first five minutes.',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Three HTTP APIs and a redirect listener on one set of in-memory shards. Each API has its own services and caches.
 import { defined } from '@shortlink/common/assert.ts';
-import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { runCli } from '../../../../node/src/cli/testing/fake-io.ts';
 import type { Config } from '../../../../node/src/config/options.ts';
 import type { ClusterMap } from '../../../../node/src/core/cluster/cluster-map.ts';
@@ -44,16 +44,15 @@ export class InProcess implements Driver {
   #domains: DomainService | undefined;
   #publicUrl = '';
 
-  private constructor(provider: IdentityProvider, formedForLevel: number) {
+  private constructor(provider: IdentityProvider, level: number) {
     this.provider = provider;
-    this.#shards.level = Math.max(formedForLevel, minimumLevel);
-    this.#shards.formedForLevel = formedForLevel;
+    this.#shards.level = level;
     this.#shards.nowMs = Date.now();
     this.#shards.eventsKeepMs = 30 * 86_400_000;
   }
 
-  static async start(provider: IdentityProvider, formedForLevel = newestLevel): Promise<InProcess> {
-    const driver = new InProcess(provider, formedForLevel);
+  static async start(provider: IdentityProvider, level = newestLevel): Promise<InProcess> {
+    const driver = new InProcess(provider, level);
     await driver.restart(firstSettings);
     return driver;
   }

@@ -121,10 +121,7 @@ export interface RetiredShard extends ShardInfo {
 export interface ClusterPolicy {
   readonly shardReplicas: number;
   readonly reuseDeadCodes: boolean;
-  /**
-   * The highest feature level supported by the node that formed the cluster. Undefined if that node supported only the
-   * first level, or if the cluster was restored.
-   */
+  /** Nothing reads or sets this field. A stored map may have it. */
   readonly formedForLevel?: number | undefined;
   /** The default of `clicks.enabled`. Set if the cluster has counted clicks by default since it was formed. */
   readonly countsClicks?: boolean | undefined;

@@ -177,14 +177,7 @@ export class ClusterMember {
     const isDue = record !== undefined && this.#volume.map === undefined && this.#replicas.leads(metaShardId);
     if (this.#isInitializing || !isDue) return;
     this.#isInitializing = true;
-    const formedForLevel = this.#supportedLevel;
-    const policy = {
-      ...record.policy,
-      formedForLevel,
-      countsClicks: true,
-      keepsExpiredLinks: true,
-      aliasRecordRebuilds: 0,
-    } as const;
+    const policy = { ...record.policy, countsClicks: true, keepsExpiredLinks: true, aliasRecordRebuilds: 0 } as const;
     // A volume may hold the promise of an interrupted formation at any level.
     const to = Math.min(Math.max(record.level ?? 0, minimumLevel), this.#supportedLevel);
     await this.driver.propose(

@@ -2,10 +2,8 @@
 // Converts the stored keys that name a person without belonging to a stored one (docs/spec/people.md). The migration keeps
 // no state and writes only formats that every supported release reads. Each step recognizes its own result, so it can be
 // repeated after a crash, after a restore and on several nodes at once. The functions throw ServiceError.
-import { newestLevel } from '@shortlink/common/levels.ts';
 import { parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { roles } from '@shortlink/common/people/roles.ts';
-import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
@@ -21,8 +19,6 @@ import { addressIn } from './user-record.ts';
 
 const roundIntervalMs = 1000;
 const followerIntervalMs = 5000;
-/** Below the newest level, a node of the last release may still write such keys. */
-const repeatIntervalMs = 60_000;
 const timeoutMs = 30_000;
 
 /** Gives a key its stored holder, if it can have one. Authentication also calls this, so no key waits for the job. */
@@ -71,7 +67,7 @@ export async function migrateKeys(stores: DetachStores, newCall: () => WriteOpti
     await users.dismissStandIns(newCall());
 }
 
-/** Runs the migration on the leader of the first shard, until it has succeeded at the newest level. */
+/** Runs the migration on the leader of the first shard, until it has succeeded. */
 export class KeyMigration {
   readonly #tools: ServiceDependencies & JobTools & DetachStores;
   readonly #jobs: JobScheduler;
@@ -93,9 +89,11 @@ export class KeyMigration {
     const map = shards.map();
     if (map === undefined || this.#jobs.isStopped || clock.monotonicMs() < this.#nextMs) return;
     const isLeader = (await ledShards(this.#tools)).some((id) => id === map.shards[0]?.id);
-    if (isLeader) await migrateKeys(this.#tools, () => callWithin(clock, timeoutMs));
-    this.#nextMs = clock.monotonicMs() + (isLeader ? repeatIntervalMs : followerIntervalMs);
-    if (!isLeader || levelOf(map) < newestLevel) return;
+    if (!isLeader) {
+      this.#nextMs = clock.monotonicMs() + followerIntervalMs;
+      return;
+    }
+    await migrateKeys(this.#tools, () => callWithin(clock, timeoutMs));
     // A stopped scheduler no longer reports its round, so an earlier failure would remain a health problem.
     onRound?.('keyMigration', undefined);
     this.stop();

@@ -82,7 +82,6 @@ export class FakeShards implements Shards {
   /** Set this to a different ID to simulate a cluster that was restored from the current rows. */
   clusterId: string | undefined;
   rebuilt: ClusterMap['policy']['rebuilt'];
-  formedForLevel: number | undefined;
   /** Set this to false to simulate a cluster that was formed without this policy. */
   keepsExpiredLinks = true;
   /** Set this to undefined to simulate a cluster that was formed without alias records. */
@@ -118,7 +117,6 @@ export class FakeShards implements Shards {
     const policy = {
       ...this.#map.policy,
       rebuilt: this.rebuilt,
-      formedForLevel: this.formedForLevel,
       keepsExpiredLinks: this.keepsExpiredLinks,
       aliasRecordRebuilds: this.aliasRecordRebuilds,
     };

@@ -14,7 +14,6 @@ const intent: Intent = {
   volumeBytes: 1000,
   deletesVolumes: false,
   drainedPods: [],
-  newerFields: [],
   level: undefined,
   isPaused: false,
   isSuspended: false,

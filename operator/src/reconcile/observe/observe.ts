@@ -3,7 +3,6 @@ import { defined } from '@shortlink/common/assert.ts';
 import { quantityBytes } from '../../crd/quantity.ts';
 import {
   declaredAnnotation,
-  discardVariable,
   fenceAnnotation,
   nodeContainer,
   objectStoreAnnotation,
@@ -156,14 +155,7 @@ function templateFacts(
   pod: PodObject,
 ): Pick<
   PodState,
-  | 'templateHash'
-  | 'image'
-  | 'objectStoreUrl'
-  | 'rebuildArguments'
-  | 'discard'
-  | 'tokenSecret'
-  | 'tlsSecret'
-  | 'lowMemoryLimit'
+  'templateHash' | 'image' | 'objectStoreUrl' | 'rebuildArguments' | 'tokenSecret' | 'tlsSecret' | 'lowMemoryLimit'
 > {
   const { metadata, spec } = pod;
   const rebuild = spec?.initContainers?.find(({ name }) => name === rebuildContainer);
@@ -175,7 +167,6 @@ function templateFacts(
     image: spec?.containers?.find(({ name }) => name === nodeContainer)?.image,
     objectStoreUrl: metadata.annotations?.[objectStoreAnnotation],
     rebuildArguments: rebuild?.args,
-    discard: rebuild?.env?.find(({ name }) => name === discardVariable)?.value,
   };
 }
 

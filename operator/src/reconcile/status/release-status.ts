@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // An operator upgrade restarts no pod, so the nodes can lack the fixes of the operator's release indefinitely.
-import { releaseNumber } from '@shortlink/common/version.ts';
-import { isOlder } from '../../plan/newer-fields.ts';
+import { isOlder, releaseNumber } from '@shortlink/common/version.ts';
 import type { Observed } from '../../plan/observed.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';

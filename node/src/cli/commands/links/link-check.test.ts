@@ -3,7 +3,6 @@
 import dns from 'node:dns/promises';
 import { connect } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { minimumLevel } from '@shortlink/common/levels.ts';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
 import { startNameServer } from '../../../adapters/outbound/testing/name-server.ts';
@@ -343,19 +342,4 @@ test('a host that limits requests is not unreachable', async () => {
 test('a failure does not count if no other destination works', async () => {
   const listedAfter = await startFlaky();
   for (const other of ['reset', 'reset', '200']) expect(await listedAfter('reset', { other })).toEqual([]);
-});
-
-test('failures are not stored while nodes of the previous release may be running', async () => {
-  const listedAfter = await startFlaky();
-  api.shards.level = minimumLevel;
-  for (let day = 0; day < 2; day++) expect(await listedAfter('reset')).toEqual([]);
-});
-
-test('a scheduled check stores its other results on a node that does not know failures', async () => {
-  const { origin } = await startLoopback(({ path }) => Number(path.slice(1)));
-  for (const code of ['200', '403', '404']) await api.links.create({ code, url: `${origin}/${code}` }, options);
-  const details = { field: 'unreachable', reason: 'unknownField' } as const;
-  vi.spyOn(api.attention, 'reportUnreachable').mockRejectedValue(new ServiceError('invalid', 'unknown', details));
-  expect((await check(`${local} --scheduled`)).exitCode).toBe(0);
-  expect((await api.attention.list({ limit: 10 }, options)).entries).toMatchObject([{ code: '404' }]);
 });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `shortlink link check`: finds links whose destinations are dead or blocked.
 import type { ExportedLink, Methods } from '@shortlink/client/api.gen.ts';
-import { responseErrorOf } from '@shortlink/client/errors.ts';
 import { checksPerReport } from '@shortlink/common/analytics/attention.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -254,13 +253,8 @@ async function reportUnreachable(client: Methods, { checked, verdicts }: Finding
     code,
     urls: opened.map(({ url }) => url).filter((url) => verdicts.get(url)?.isUnreachable === true),
   }));
-  try {
-    while (links.length > 0)
-      await client.reportLinkChecks({ body: { links: [], unreachable: links.splice(0, checksPerReport) } });
-  } catch (error) {
-    // During a rolling upgrade, a node may lack the field, and no node would store it yet.
-    if (responseErrorOf(error)?.reason !== 'unknownField') throw error;
-  }
+  while (links.length > 0)
+    await client.reportLinkChecks({ body: { links: [], unreachable: links.splice(0, checksPerReport) } });
 }
 
 /** Writes only the links whose tag is wrong, and leaves alone those whose destinations changed during the check. */

@@ -130,10 +130,9 @@ it('a cluster that made backups is restored without backup.url only on request',
 it('in a pod, a leftover --again does not replace the cluster that it has created', async () => {
   const objects = join(directory, 'again-objects');
   const stores = [`--objectStore.url=file://${objects}`, `--backup.url=${backupUrl}`, '--backup=first', '--again'];
-  const inPod = async (volume: string, env = {}, ...flags: readonly string[]) => {
+  const inPod = async (volume: string, ...flags: readonly string[]) => {
     const node = ['--node.name=one', `--data.dir=${directory}/${volume}`, '--cluster.initialNodes=one=127.0.0.1:8083'];
     return runCli(['cluster', 'rebuild-volume', ...node, ...stores, ...flags], {
-      ...env,
       KUBERNETES_SERVICE_HOST: 'kubernetes',
     });
   };
@@ -150,9 +149,9 @@ it('in a pod, a leftover --again does not replace the cluster that it has create
     err: expect.stringContaining(`fromObjectStore.discard ${newer}`),
   });
   // The empty manifest is damage in a newer state.
-  expect(await inPod('again-2', { RESTORE_DISCARD: `ab,${newer}` })).toMatchObject({
+  expect(await inPod('again-2', `--discard=ab,${newer}`)).toMatchObject({
     exitCode: 1,
     err: expect.stringContaining('fromObjectStore.exact'),
   });
-  expect(await inPod('again-2', {}, `--discard=${newer}`, '--exact')).toMatchObject({ exitCode: 0 });
+  expect(await inPod('again-2', `--discard=${newer}`, '--exact')).toMatchObject({ exitCode: 0 });
 });

@@ -70,10 +70,8 @@ export const clusterRebuildVolumeCommand: Command = {
   invoke: async (argv, io) => restoreVolume(argv, io, volumeOnDisk),
 };
 
-/** The operator passes a variable, because the image of an older release would reject the flag. */
 function discardedClusters(given: readonly string[], io: Io): readonly string[] | undefined {
-  if (given.length > 0) return given;
-  return isPod(io) ? (io.env['RESTORE_DISCARD']?.split(',') ?? []) : undefined;
+  return given.length > 0 || isPod(io) ? given : undefined;
 }
 
 function isPod({ env }: Io): boolean {

@@ -3,7 +3,6 @@
 // are compared before and after it is applied, and each row that differs yields one event in the same write batch. A
 // rejected command or a retry changes no row and therefore yields none. A new command needs no code here, unless it
 // has its own event type.
-import { clickEventLevel } from '@shortlink/common/admin/audit-events.ts';
 import type { EventType } from '@shortlink/common/admin/audit-events.ts';
 import { equalBytes, fromUtf8, toHex } from '@shortlink/common/bytes.ts';
 import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
@@ -22,6 +21,7 @@ import type { CommandResult } from '../../statemachine/results/command-result.ts
 import { ownerHash } from '../../statemachine/rows/event-row.ts';
 import type { AuditEvent } from '../../statemachine/rows/event-row.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
+import { clickEventLevel } from '../../stored-levels.ts';
 import { codeAt } from '../codes/code-list.ts';
 import { findVersions } from '../commands/history-rows.ts';
 import { changedFields } from '../rows/changed-fields.ts';

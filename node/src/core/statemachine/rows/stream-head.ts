@@ -227,9 +227,6 @@ function readRewind(value: Uint8Array): Rewind {
   return { lineage: reader.varint(), next: reader.varint(), jumps: reader.remaining > 0 ? reader.varint() : undefined };
 }
 
-/** The feature level from which a refresh adds `ttlMarginMs`. */
-export const ttlMarginLevel = 12;
-
 /** Reads within this time after a refresh need no further one. It is a tenth of the TTL. */
 export function ttlMarginMs({ settings }: StreamHead): number {
   return 100 * (settings.ttlSeconds ?? 0);

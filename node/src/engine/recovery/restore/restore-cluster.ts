@@ -158,8 +158,7 @@ function newState(
   },
 ): MetaState {
   const { clusterId, nodes: founders, from } = params;
-  // Without `formedForLevel`, the restored cluster also looks people up by the legacy ID of their address.
-  const policy = { ...map.policy, ...params.policy, formedForLevel: undefined };
+  const policy = { ...map.policy, ...params.policy };
   const record = { clusterId, founders, initialShards: map.shards.length, policy };
   const timeMs = Math.max(
     map.clock?.recordedMs ?? 0,

@@ -163,18 +163,8 @@ test('clicks that a reset has discarded yield no event, but those of a link that
   expect(await clickEvents()).toMatchObject([{ subject: 'b' }]);
 });
 
-test('below level 12, events keep their former form, and nothing can select clicks or an owner', async () => {
+test('an entry below level 12 records an event without owners', async () => {
   shards.level = 11;
-  const receiver = { url: 'https://receiver.invalid/' };
-  const { id, types } = await admin.createWebhook({ body: receiver });
-  expect(types).not.toContain('link.clicked');
-  for (const request of [
-    async () => clickEvents(),
-    async () => admin.createWebhook({ body: { ...receiver, types: ['link.clicked'] } }),
-    async () => admin.createWebhook({ body: { ...receiver, creatorId: 'ann' } }),
-    async () => admin.updateWebhook({ id, body: { creatorId: 'ann' } }),
-  ])
-    await expect(request()).rejects.toThrow('requires feature level 12');
   await admin.createLink({ body: { code: 'a', url } });
   const events = new EventService(fakeDependencies(shards), shards.eventsKeepMs);
   const [created] = (await events.list({ code: 'a', limit: 1 }, { deadlineMs: Infinity })).events;

@@ -42,22 +42,6 @@ it.each(['card.png', 'javascript:alert(1)', 'data:image/png;base64,AA==', 'https
   },
 );
 
-it.each(Object.entries(extras))('does not write %s below level 12', async (name, value) => {
-  api.shards.level = 11;
-  const empty = await api.request('POST', '/api/v1/links', { body: { url, code: 'a', [name]: null } });
-  expect(empty.status).toBe(201);
-  const history = [{ url, at: '2024-01-01T00:00:00Z', action: 'created', [name]: value }];
-  const responses = [
-    await api.request('POST', '/api/v1/links', { body: { url, [name]: value } }),
-    await api.request('PATCH', '/api/v1/links/a', { body: { [name]: value } }),
-    await api.request('POST', '/api/v1/links:import', { body: { links: [{ url, code: 'b', [name]: value }] } }),
-    await api.request('POST', '/api/v1/links:import', { body: { links: [{ url, code: 'b', history }] } }),
-  ];
-  expect(responses.map(({ status }) => status)).toEqual([412, 412, 200, 200]);
-  expect((await api.request('GET', '/api/v1/links/b')).status).toBe(404);
-  for (const { body } of responses) expect(JSON.stringify(body)).toContain(`${name} requires feature level 12`);
-});
-
 it.each([
   ['found', {}],
   ['conditional', { maxVisits: 1 }],

@@ -20,7 +20,6 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
 import { ownDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
-import { requireClickEvents } from './click-event-level.ts';
 import { decodeCursor, encodeCursor, unreadRanges } from './event-cursor.ts';
 import { detailsText } from './event-details.ts';
 import { newestPosition } from './link-events.ts';
@@ -147,7 +146,6 @@ export class EventService {
   }
 
   #typesOf({ types = [] }: EventFilter): readonly EventType[] {
-    if (types.includes('link.clicked')) requireClickEvents(this.#dependencies.shards, 'link.clicked');
     return types.length === 0 ? changeTypes : [...new Set(types)];
   }
 

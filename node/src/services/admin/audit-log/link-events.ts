@@ -30,7 +30,6 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../../shared/find-shard.ts';
 import { ownDedup } from '../../shared/idempotency-keys.ts';
 import { failureOf } from '../../shared/result-errors.ts';
-import { hasClickEvents } from './click-event-level.ts';
 
 /** Returns what `operation` would return if the shard had only the events of this link. */
 export async function readLinkEvents(
@@ -127,7 +126,6 @@ export async function deleteClickEvents(
   options: CallOptions,
 ): Promise<void> {
   const { shards, clock } = dependencies;
-  if (!hasClickEvents(shards)) return;
   const reserveMs = remainingMs(clock, options) / 2;
   const checkTime = (): void => {
     if (remainingMs(clock, options) < reserveMs) throw new UnfinishedPurge();

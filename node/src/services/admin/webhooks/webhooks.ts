@@ -13,7 +13,6 @@ import { checkCreatorId } from '../../links/fields/link-fields.ts';
 import type { MutationOptions, WriteOptions } from '../../shared/dependencies.ts';
 import { clientKey } from '../../shared/idempotency-keys.ts';
 import { newId } from '../../shared/secrets.ts';
-import { hasClickEvents, requireClickEvents } from '../audit-log/click-event-level.ts';
 import { attemptTimeoutMs, readBacklog, secretOf, sendMessage } from './webhook-messages.ts';
 import type { WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, backoffOf, isSuccess, overlapOf } from './webhook-records.ts';
@@ -76,13 +75,10 @@ export class Webhooks {
     const { actor, idempotencyKey } = options;
     const createdBy = actor?.name ?? '';
     const seed = idempotencyKey === undefined ? undefined : clientKey(idempotencyKey, createdBy);
-    const defaults = defaultWebhookTypes.filter(
-      (type) => type !== 'link.clicked' || hasClickEvents(this.#tools.shards),
-    );
     const created: Webhook = {
       id: newId(this.#tools, seed),
       url: checkReceiver(request.url),
-      types: distinct(request.types ?? defaults),
+      types: distinct(request.types ?? defaultWebhookTypes),
       creatorId: request.creatorId,
       key: toHex(this.#tools.random.bytes(keyBytes)),
       createdAtMs: Math.floor(this.#tools.clock.nowMs()),
@@ -182,10 +178,8 @@ export class Webhooks {
   }
 
   #checkSelection({ types, creatorId }: Webhook): void {
-    if (types.includes('link.clicked')) requireClickEvents(this.#tools.shards, 'link.clicked');
     if (creatorId === undefined) return;
     checkCreatorId(creatorId);
-    requireClickEvents(this.#tools.shards, 'creatorId');
     const other = types.find((type) => !isLinkEvent(type));
     if (other === undefined) return;
     const message = `a webhook with an owner receives only the events of links; remove ${other} or the owner`;

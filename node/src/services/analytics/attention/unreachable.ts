@@ -2,13 +2,10 @@
 // Decides when an unreachable destination counts as dead. One failure may be a short outage, and the machine that runs a
 // link check keeps no state, so the cluster stores since when each destination has failed in every check.
 import { attentionDays } from '@shortlink/common/analytics/attention.ts';
-import { newestLevel } from '@shortlink/common/levels.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { knownCode } from '../../links/fields/link-codes.ts';
 import type { SearchOptions } from '../../links/search/search.ts';
 import { changeRecords, getRecords } from '../../records/record-batches.ts';
 import type { RecordChange } from '../../records/record-batches.ts';
-import { currentMap } from '../../shared/find-shard.ts';
 import { dayMs } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
 import type { AttentionContext } from './context.ts';
@@ -31,7 +28,6 @@ export async function recordUnreachable(
   options: SearchOptions,
 ): Promise<void> {
   const { clock, search, shards } = context;
-  if (levelOf(currentMap(shards)) < newestLevel) return;
   const urlsByCode = new Map(reports.map(({ code, urls }) => [knownCode(code), new Set(urls)]));
   const ids = [...urlsByCode.keys()].flatMap((code) => [outagesId(code), entryId(code, 'deadDestination')]);
   const flags = await getRecords(shards, 'linkFlag', ids, options);

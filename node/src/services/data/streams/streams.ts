@@ -10,7 +10,6 @@ import { assert } from '@shortlink/common/assert.ts';
 import { areJsonValues, isJson } from '@shortlink/common/data/json-type.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../../core/statemachine/command-codec.ts';
 import type { AppendStream, Producer } from '../../../core/statemachine/commands/streams/append-command.ts';
 import type { ChangeStream } from '../../../core/statemachine/commands/streams/change-stream.ts';
@@ -20,7 +19,6 @@ import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { StreamResult } from '../../../core/statemachine/results/stream-result.ts';
 import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts';
 import type { NewMessage } from '../../../core/statemachine/rows/stream-batch.ts';
-import { ttlMarginLevel, ttlMarginMs } from '../../../core/statemachine/rows/stream-head.ts';
 import type { StreamHead, StreamSettings } from '../../../core/statemachine/rows/stream-head.ts';
 import { streamNameProblem, streamPoint } from '../../../core/statemachine/rows/stream-keys.ts';
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
@@ -152,19 +150,13 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
     },
     head: async (name, options) => (await read(name, undefined, options))?.head,
     nextNumber: (head) => nextNumber(dependencies, head),
-    isRefreshDue: (head) => isRefreshDue(dependencies, head),
+    isRefreshDue: (head) => head.settings.ttlSeconds !== undefined && dependencies.clock.nowMs() > head.usedMs,
     read: async (name, from, options) => {
       const found = await read(name, from, options);
       return found && { ...pageOf(found, from), clusterLineage: thisCluster(dependencies).lineage };
     },
     list: async (query, options) => listAllStreams(dependencies, query, options),
   };
-}
-
-function isRefreshDue({ shards, clock }: ServiceDependencies, head: StreamHead): boolean {
-  if (head.settings.ttlSeconds === undefined) return false;
-  const missingMarginMs = levelOf(currentMap(shards)) < ttlMarginLevel ? ttlMarginMs(head) : 0;
-  return clock.nowMs() > head.usedMs + missingMarginMs;
 }
 
 function nextNumber(dependencies: ServiceDependencies, head: StreamHead): number {

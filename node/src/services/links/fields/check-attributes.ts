@@ -7,18 +7,11 @@ import {
   apiNameOf,
   attributeNamesIn,
   attributeProblem,
-  isEmptyValue,
-  levelOfAttribute,
   normalizeAttribute,
   redirectStatusRule,
   statusConflictOf,
 } from '@shortlink/common/links/link-attributes.ts';
-import type {
-  AttributeValue,
-  LinkAttributeChanges,
-  LinkAttributeName,
-  LinkAttributes,
-} from '@shortlink/common/links/link-attributes.ts';
+import type { AttributeValue, LinkAttributeChanges, LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
 import { normalizeTemplate, templateProblem, withOwnPlaceholders } from '@shortlink/common/links/url-template.ts';
 import type { PathOptions } from '@shortlink/common/links/url-template.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
@@ -30,13 +23,11 @@ import type { PasswordChange } from './passwords.ts';
 
 /**
  * Returns the attributes that the request sets, with an empty value for each cleared attribute.
- * @param level the cluster's feature level
- * @throws ServiceError invalid, or preconditionFailed if an attribute requires a higher level
+ * @throws ServiceError invalid
  */
 export function checkAttributes(
   request: LinkAttributeChanges & PasswordChange,
   destinations: DestinationPolicy,
-  level: number,
 ): LinkAttributes | undefined {
   assert(request.password === undefined, 'a password is hashed before its link is checked');
   const names = attributeNamesIn(request);
@@ -55,25 +46,12 @@ export function checkAttributes(
     const value = normalizeAttribute(name, checked[name] ?? null);
     const problem = attributeProblem(name, value);
     if (problem !== undefined) throw new ServiceError('invalid', problem, { field: apiNameOf(name) });
-    if (levelOfAttribute(name) > level) {
-      // No link has the attribute yet, so there is nothing to clear.
-      if (isEmptyValue(value)) continue;
-      throw levelError(name, level);
-    }
     attributes ??= {};
     attributes[name] = value;
   }
   const option = attributes && statusConflictOf(attributes);
   if (option !== undefined) throw statusConflict(option);
   return attributes;
-}
-
-function levelError(name: LinkAttributeName, level: number): ServiceError {
-  const field = apiNameOf(name);
-  const message =
-    `${field} requires feature level ${levelOfAttribute(name)}, but the cluster is at level ${level}; ` +
-    'upgrade all nodes, and raise the level';
-  return new ServiceError('preconditionFailed', message, { field });
 }
 
 /** A visit looks for these options only on the link that the first segment of its path names. */

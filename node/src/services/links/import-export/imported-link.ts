@@ -8,7 +8,6 @@ import type { LinkAttributeChanges } from '@shortlink/common/links/link-attribut
 import { encodeOrigin } from '@shortlink/common/links/link-origin.ts';
 import type { LinkOrigin } from '@shortlink/common/links/link-origin.ts';
 import { looksLikeUser } from '@shortlink/common/people/user-ids.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ImportLink } from '../../../core/links/commands/import-link.ts';
 import { withBlock } from '../../../core/links/rows/blocked-link.ts';
 import { isRemoval } from '../../../core/links/rows/link-history.ts';
@@ -16,7 +15,6 @@ import type { LinkAction, LinkVersion } from '../../../core/links/rows/link-hist
 import { expiredUrlOf } from '../../../core/links/rows/link-row.ts';
 import type { DeadReason, Link } from '../../../core/links/rows/link.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
-import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { checkLinkUrl, checkUrl } from '../fields/allowed-urls.ts';
 import { checkAttributes, policyForExisting } from '../fields/check-attributes.ts';
@@ -143,12 +141,12 @@ export function lacksHash({ hasPassword, passwordHash }: ImportedState): boolean
   return hasPassword === true && passwordHash === undefined;
 }
 
-function linkOf({ policy, shards }: CreateContext, state: ImportedState & Pick<Link, 'origin'>, row: WholeRow): Link {
+function linkOf({ policy }: CreateContext, state: ImportedState & Pick<Link, 'origin'>, row: WholeRow): Link {
   if (state.url === undefined) throw invalid('url is required');
   if ((state.expiresAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
   const destinations = row.createdAtMs === undefined ? policy.destinations : policyForExisting(policy.destinations);
   const url = checkLinkUrl(state.url, destinations);
-  const attributes = checkAttributes(state, destinations, levelOf(currentMap(shards)));
+  const attributes = checkAttributes(state, destinations);
   return {
     code: '',
     url,

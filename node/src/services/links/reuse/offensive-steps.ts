@@ -3,7 +3,6 @@
 // code stays in its sequence. It only does not end the sequence if it is unused, and a substitute follows it.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import { alphabets } from '../../../core/links/codes/code-space.ts';
 import { isOffensive } from '../../../core/links/codes/offensive-codes.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
@@ -14,18 +13,8 @@ export interface Step {
   readonly isSkipped?: true;
 }
 
-/** Below this level, a node of the previous release would not look beyond a skipped code. */
-const skippingLevel = 12;
-
 /** Changing this function would hide the links that exist. */
-export function* stepsOf(
-  { sha256, shards }: Pick<ServiceDependencies, 'sha256' | 'shards'>,
-  codes: Iterable<string>,
-): Generator<Step> {
-  if (levelOf(shards.map()) < skippingLevel) {
-    for (const code of codes) yield { code };
-    return;
-  }
+export function* stepsOf({ sha256 }: Pick<ServiceDependencies, 'sha256'>, codes: Iterable<string>): Generator<Step> {
   const { unambiguous } = alphabets;
   for (const code of codes) {
     const { path, domain } = splitCode(code);

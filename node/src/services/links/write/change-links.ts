@@ -5,14 +5,12 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { publicAttributeNames, settableOptionNames } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/links/link-attributes.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { DeleteLink } from '../../../core/links/commands/delete-link.ts';
 import { linkExtension } from '../../../core/links/commands/link-extension.ts';
 import type { LinkExtension } from '../../../core/links/commands/link-extension.ts';
 import type { UpdateLink } from '../../../core/links/commands/update-link.ts';
 import { checkRevision } from '../../shared/check-revision.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
-import { currentMap } from '../../shared/find-shard.ts';
 import { requestDedup, writeOptionalNumber, writeOptionalText } from '../../shared/idempotency-keys.ts';
 import type { Keyed } from '../../shared/idempotency-keys.ts';
 import { checkLinkUrl } from '../fields/allowed-urls.ts';
@@ -39,7 +37,7 @@ export function updateCommand(
   options: Keyed & OwnerRestriction,
 ): UpdateLink {
   const { expiresAtMs: expiry, disabled, ifRevision } = changes;
-  const attributes = checkAttributes(changes, context.policy.destinations, levelOf(currentMap(context.shards)));
+  const attributes = checkAttributes(changes, context.policy.destinations);
   const extension = { attributes, ifCreator: options.ifCreator };
   if (
     changes.url === undefined &&

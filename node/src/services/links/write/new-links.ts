@@ -5,7 +5,6 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { defaultDomain, joinCode } from '@shortlink/common/links/domains.ts';
 import { attributesOf } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
-import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { CreateLink } from '../../../core/links/commands/create-link.ts';
 import type { CreateLinks } from '../../../core/links/commands/create-links.ts';
 import { encodeAttributes } from '../../../core/links/rows/attribute-block.ts';
@@ -59,7 +58,7 @@ export function checkNewLink({ policy, clock, shards }: CreateContext, link: New
   const expiresAtMs = link.expiresAtMs === undefined ? undefined : storedExpiry(link.expiresAtMs, clock.nowMs(), link);
   if (creatorId !== undefined) checkCreatorId(creatorId);
   checkValidity({ validFromMs: link.validFromMs, expiresAtMs });
-  const attributes = checkAttributes(link, policy.destinations, levelOf(currentMap(shards)));
+  const attributes = checkAttributes(link, policy.destinations);
   checkRules(attributes?.rules);
   const pathProblem = pathOptionsProblem(code, attributes);
   if (pathProblem !== undefined) throw pathProblem;

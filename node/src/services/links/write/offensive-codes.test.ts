@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isOffensive } from '../../../core/links/codes/offensive-codes.ts';
 import { offensiveWords } from '../../../core/links/codes/offensive-words.gen.ts';
+import { newRecordStore } from '../../records/records.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import type { NewLink } from '../fields/link-fields.ts';
 import { newImportLinks } from '../import-export/import-links.ts';
@@ -26,7 +27,12 @@ function start(starts = ['i']) {
     const rows = urls.map((url) => ({ url }));
     return (await newImportLinks({ ...dependencies, policy })(rows, options)).map(({ code }) => String(code));
   };
-  return { shards, links, create, derive: { reuse: async () => create(() => ({ reuse: true })), import: importRows } };
+  return {
+    dependencies,
+    links,
+    create,
+    derive: { reuse: async () => create(() => ({ reuse: true })), import: importRows },
+  };
 }
 
 test.each(['fagus878', 'xz880kkk', 'zqxxysex', 'x5h1tqq2', '2cunt2'])('%s is offensive', (code) => {
@@ -75,11 +81,18 @@ test.each(['reuse', 'import'] as const)('%s derives no offensive code, and finds
   expect(await derive()).toEqual(codes);
 });
 
-test.each(['reuse', 'import'] as const)('%s finds the offensive codes that level 11 has derived', async (way) => {
-  const { shards, derive } = start();
-  shards.level = 11;
-  const codes = await derive[way]();
-  expect(codes.filter(isOffensive).length).toBeGreaterThan(0);
-  shards.level = 12;
-  expect(await derive[way]()).toEqual(codes);
+// Release 0.10 derived these codes from a key of zeros.
+test.each([
+  ['reuse', 3, 'ls8wbku208vrzzb4ss1ciw44hgq88yos'],
+  ['import', 5, 'od9mu503svqkbd4jizth0im41v6ad52h'],
+] as const)('%s finds a stored link whose derived code is offensive', async (way, index, code) => {
+  const { dependencies, links, derive } = start();
+  const keys = newRecordStore<Uint8Array>(dependencies, {
+    kind: 'reuseKey',
+    encode: (key) => key,
+    decode: (key) => key,
+  });
+  await keys.update('reuse', () => new Uint8Array(32), options);
+  await links.create({ url: `https://example.org/${index}`, code }, options);
+  expect((await derive[way]()).filter(isOffensive)).toEqual([code]);
 });

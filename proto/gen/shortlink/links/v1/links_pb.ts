@@ -385,7 +385,7 @@ export type NewLink = Message<"shortlink.links.v1.NewLink"> & {
   redirectStatus?: number | undefined;
 
   /**
-   * Clicks cause link.clicked events. This and the following fields require feature level 12.
+   * Clicks cause link.clicked events.
    *
    * @generated from field: optional bool report_clicks = 32;
    */

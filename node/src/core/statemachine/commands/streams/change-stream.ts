@@ -2,11 +2,12 @@
 // Deletes or trims a stream, deletes one message, sets the fence or retention, or refreshes the TTL.
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { ttlMarginLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { isPartsName, storedNameProblem } from '../../rows/message-parts.ts';
 import { eraseMessage } from '../../rows/stream-batch.ts';
 import { noDeletions, withDeletion } from '../../rows/stream-deletions.ts';
-import { readSample, ttlMarginLevel, ttlMarginMs, writeSample } from '../../rows/stream-head.ts';
+import { readSample, ttlMarginMs, writeSample } from '../../rows/stream-head.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import { streamBatchKey, streamHeadKey, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
 import {
