@@ -43,6 +43,9 @@ export type PublicAttributeValues = {
 export const exportedAttributeNames = ["title","tags","notes","validFrom","expiredUrl","passwordHash","maxVisits","forwardQuery","rules","usedVisits","forwardPath","urlTemplate","confirmVisit","redirectStatus","reportClicks","externalId","cardTitle","cardDescription","cardImageUrl"] as const;
 export type ExportedAttributeName = (typeof exportedAttributeNames)[number];
 
+/** The fields that hold URLs. */
+export const addressNames = ["url","cardImageUrl","rules","expiredUrl","urlTemplate"] as const;
+
 /** Returns an object with one property for each descriptive attribute. */
 export function mapPublicAttributes<T>(valueOf: (name: PublicAttributeName) => T): Record<PublicAttributeName, T> {
   const values = {} as Record<PublicAttributeName, T>;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Moves the destinations of links from one host or URL prefix to another, for the console and the CLI. A plan lists the
-// edits, and serves as the preview. Each edit is an ordinary update that is conditional on the link's revision, so the
-// node enforces permissions and bans, and a concurrent change is never overwritten.
+// Moves the destinations and card images of links from one host or URL prefix to another, for the console and the CLI.
+// A plan lists the edits, and serves as the preview. Each edit is an ordinary update that is conditional on the link's
+// revision, so the node enforces permissions and bans, and a concurrent change is never overwritten.
 import type { Link, Methods } from './api.gen.ts';
+import { addressNames } from './link-attributes.gen.ts';
 
 interface UrlPrefix {
   /** If undefined, any scheme matches and is kept. */
@@ -19,9 +20,9 @@ export interface Replacement {
   readonly otherHost?: string | undefined;
 }
 
-const urlFields = ['url', 'urlTemplate', 'expiredUrl'] as const;
+const urlFields = addressNames.filter((name) => name !== 'rules');
 
-type Destinations = { -readonly [Field in (typeof urlFields)[number] | 'rules']?: Link[Field] };
+type Destinations = { -readonly [Field in (typeof addressNames)[number]]?: Link[Field] };
 
 /** `before` and `after` have only the fields that change. */
 export interface DestinationEdit {

@@ -1,6 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // The row types of the tables in `link-attributes.ts`.
 
+/** A field's part in the mechanisms that handle all fields of a link. */
+export interface FieldRoles {
+  /**
+   * When another value means that an existing link does not do what a create or an imported row asks for.
+   * `byPresence` ignores the value of a field that is set. `ifStated` requires only the value or the labels that the
+   * request has, because they do not affect visitors, but select the link for a lookup or a purge.
+   */
+  readonly compared: 'always' | 'byPresence' | 'ifStated' | 'never';
+  /**
+   * What another value means for an imported row without a code. `content` makes it an unrelated row, and a `variant`
+   * shares its first derived codes. Changing this for a released field would hide the links of earlier imports.
+   */
+  readonly rowIdentity: 'content' | 'variant' | 'none';
+  /** Visitors are sent to a `destination`, and apps load a `resource`. Replacing an address changes both. */
+  readonly address: 'destination' | 'resource' | 'none';
+  /** Whether a purge also erases the field from the events that it keeps, because it can describe a person. */
+  readonly isErased: boolean;
+}
+
 export interface AttributeSpec {
   /** Identifies the field in stored rows. Never change or reuse a tag. */
   readonly tag: number;
@@ -16,11 +35,13 @@ export interface AttributeSpec {
 export interface PublicAttributeSpec extends AttributeSpec {
   /** The name of the field in the console. */
   readonly label: string;
+  readonly roles: FieldRoles;
 }
 
 export type StoredSpec = Pick<AttributeSpec, 'tag'> & {
   readonly apiName?: string;
   readonly description?: string;
+  readonly roles: FieldRoles;
 } & (
     | Pick<AttributeSpec, 'kind' | 'maxBytes'>
     | { readonly kind: 'number'; readonly max: number }
@@ -36,10 +57,12 @@ export interface BooleanOptionSpec extends Pick<AttributeSpec, 'tag' | 'flag' | 
    * silently.
    */
   readonly isRestriction: boolean;
+  readonly roles: FieldRoles;
 }
 
 export interface TextOptionSpec extends AttributeSpec {
   readonly kind: 'line';
   /** The OpenAPI format of the value, if it has one. */
   readonly format: 'uri' | undefined;
+  readonly roles: FieldRoles;
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The optional fields of a link. Storage, validation, history, API fields, CLI flags, imports and exports are derived from
-// these tables.
+// The fields of a link. Storage, validation, history, API fields, CLI flags, imports and exports are derived from these
+// tables. Each row's `roles` state its part in the mechanisms that handle all fields; read `field-roles.ts` next.
 import { assert, defined } from '../assert.ts';
 import { fitsUtf8, utf8Length } from '../bytes.ts';
 import type {
   AttributeSpec,
   BooleanOptionSpec,
+  FieldRoles,
   PublicAttributeSpec,
   StoredSpec,
   TextOptionSpec,
@@ -14,6 +15,26 @@ import { normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
 export type { AttributeSpec };
+
+/** The roles of a field that only records what has happened to a link. */
+const bookkeeping = { compared: 'never', rowIdentity: 'none', address: 'none', isErased: false } as const;
+
+/** The fields that every link has. They are stored outside the block of attributes. */
+export const baseFields = {
+  url: { roles: { compared: 'always', rowIdentity: 'content', address: 'destination', isErased: true } },
+  /** Each request selects the owner, the domain and the code before it compares links. */
+  creatorId: { roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true } },
+  code: { roles: bookkeeping },
+  expiresAtMs: {
+    apiName: 'expiresAt',
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false },
+  },
+  disabled: { roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false } },
+  createdAtMs: { roles: bookkeeping },
+  updatedAtMs: { roles: bookkeeping },
+  createRevision: { roles: bookkeeping },
+  revision: { roles: bookkeeping },
+} as const satisfies Record<string, { readonly apiName?: string; readonly roles: FieldRoles }>;
 
 /**
  * The descriptive attributes. The APIs expose them in the same form in which they are stored. Adding an entry here adds
@@ -27,6 +48,7 @@ export const publicAttributes = {
     flag: 'title',
     label: 'Title',
     description: 'A display name for the link.',
+    roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true },
   },
   tags: {
     tag: 2,
@@ -35,6 +57,7 @@ export const publicAttributes = {
     flag: 'tag',
     label: 'Tags',
     description: 'Labels for filtering, stored in lower case.',
+    roles: { compared: 'ifStated', rowIdentity: 'content', address: 'none', isErased: true },
   },
   notes: {
     tag: 3,
@@ -43,6 +66,7 @@ export const publicAttributes = {
     flag: 'notes',
     label: 'Notes',
     description: 'Free-form notes.',
+    roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true },
   },
   externalId: {
     tag: 22,
@@ -51,6 +75,7 @@ export const publicAttributes = {
     flag: 'external-id',
     label: 'External ID',
     description: 'Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it.',
+    roles: { compared: 'ifStated', rowIdentity: 'content', address: 'none', isErased: true },
   },
   cardTitle: {
     tag: 23,
@@ -59,6 +84,7 @@ export const publicAttributes = {
     flag: 'card-title',
     label: 'Card title',
     description: 'The title that chat and social apps show for the link.',
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: true },
   },
   cardDescription: {
     tag: 24,
@@ -67,6 +93,7 @@ export const publicAttributes = {
     flag: 'card-description',
     label: 'Card description',
     description: 'The description that chat and social apps show for the link.',
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: true },
   },
   cardImageUrl: {
     tag: 25,
@@ -75,6 +102,7 @@ export const publicAttributes = {
     flag: 'card-image-url',
     label: 'Card image URL',
     description: 'The HTTP or HTTPS URL of the image that chat and social apps show for the link.',
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'resource', isErased: true },
   },
 } as const satisfies Record<string, PublicAttributeSpec>;
 
@@ -90,6 +118,7 @@ export const booleanOptions = {
     label: 'Forward query',
     isRestriction: false,
     description: "Appends the visitor's query parameters to the destination.",
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false },
   },
   forwardPath: {
     tag: 12,
@@ -98,6 +127,7 @@ export const booleanOptions = {
     label: 'Forward path',
     isRestriction: false,
     description: 'Appends the path that follows the code to the destination.',
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
   },
   confirmVisit: {
     tag: 14,
@@ -107,6 +137,7 @@ export const booleanOptions = {
     isRestriction: true,
     description:
       'Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit.',
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
   },
   reportClicks: {
     tag: 21,
@@ -115,6 +146,7 @@ export const booleanOptions = {
     label: 'Report clicks',
     isRestriction: false,
     description: 'Clicks cause link.clicked events, which webhooks can receive.',
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
   },
 } as const satisfies Record<string, BooleanOptionSpec>;
 
@@ -131,6 +163,7 @@ export const textOptions = {
     format: 'uri',
     flag: 'expired-url',
     description: 'Where visitors go instead of 410 after the expiry or the last allowed visit.',
+    roles: { compared: 'always', rowIdentity: 'content', address: 'destination', isErased: true },
   },
   urlTemplate: {
     tag: 13,
@@ -139,6 +172,7 @@ export const textOptions = {
     format: undefined,
     flag: 'url-template',
     description: 'The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments.',
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'destination', isErased: true },
   },
 } as const satisfies Record<string, TextOptionSpec>;
 
@@ -158,24 +192,37 @@ export const optionAttributes = {
     max: 253_402_300_799_999,
     apiName: 'validFrom',
     description: 'Visitors get 404 until this time.',
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false },
   },
   /** The hash may be revealed only in an administrator's export. */
-  passwordHash: { tag: 7, kind: 'line', maxBytes: 160, apiName: 'password' },
+  passwordHash: {
+    tag: 7,
+    kind: 'line',
+    maxBytes: 160,
+    apiName: 'password',
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: true },
+  },
   maxVisits: {
     tag: 8,
     kind: 'number',
     max: 1_000_000_000,
     description: 'The exact number of visits that are redirected; 1 makes a one-time link.',
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false },
   },
-  rules: { tag: 10, kind: 'rules' },
+  rules: {
+    tag: 10,
+    kind: 'rules',
+    roles: { compared: 'always', rowIdentity: 'content', address: 'destination', isErased: true },
+  },
   /** The visits that counted towards `maxVisits` before the link was imported. */
-  importedVisits: { tag: 11, kind: 'number', max: 1_000_000_000, apiName: 'usedVisits' },
+  importedVisits: { tag: 11, kind: 'number', max: 1_000_000_000, apiName: 'usedVisits', roles: bookkeeping },
   redirectStatus: {
     tag: 17,
     kind: 'number',
     max: 308,
     description:
       'The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery.',
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
   },
   ...textOptions,
   ...booleanOptions,
@@ -184,20 +231,33 @@ export const optionAttributes = {
 export const linkAttributes = {
   ...publicAttributes,
   /** See `link-origin.ts`. */
-  origin: { tag: 4, kind: 'line', maxBytes: 40 },
+  origin: { tag: 4, kind: 'line', maxBytes: 40, roles: bookkeeping },
   /** See `import-mark.ts`. */
-  importMark: { tag: 19, kind: 'number', max: 3 },
+  importMark: { tag: 19, kind: 'number', max: 3, roles: bookkeeping },
   /** The revision at which the link's clicks were last reset. See `reset-clicks.ts`. */
   resetRevision: {
     tag: 20,
     kind: 'number',
     max: 9_007_199_254_740_991,
     apiName: 'clicksReset',
+    roles: bookkeeping,
   },
   ...optionAttributes,
   /** See `blocked-link.ts`. */
-  block: { tag: 15, kind: 'number', max: 2, apiName: 'blocked' },
-  blockCause: { tag: 18, kind: 'line', maxBytes: 320, apiName: 'blocked' },
+  block: {
+    tag: 15,
+    kind: 'number',
+    max: 2,
+    apiName: 'blocked',
+    roles: { compared: 'byPresence', rowIdentity: 'none', address: 'none', isErased: false },
+  },
+  blockCause: {
+    tag: 18,
+    kind: 'line',
+    maxBytes: 320,
+    apiName: 'blocked',
+    roles: { compared: 'never', rowIdentity: 'none', address: 'none', isErased: true },
+  },
 } as const satisfies Record<string, StoredSpec>;
 
 /** Stores `rules` instead of their own tag if any rule has a percentage. */

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { fieldsWith } from './field-roles.ts';
+import type { FieldWith } from './field-roles.ts';
+
 /** A URL to which a link can send visitors. */
 export interface Destination {
   /** The API name of the field, such as `expiredUrl` or `rules[0].url`. */
@@ -6,19 +9,20 @@ export interface Destination {
   readonly url: string;
 }
 
-interface DestinationFields {
-  readonly url?: string | undefined;
-  readonly expiredUrl?: string | undefined;
-  readonly urlTemplate?: string | undefined;
-  readonly rules?: readonly { readonly url: string }[] | undefined;
-}
+type DestinationFields = {
+  readonly [Name in Exclude<FieldWith<'address', 'destination'>, 'rules'>]?: string | undefined;
+} & { readonly rules?: readonly { readonly url: string }[] | undefined };
+
+const urlFields = fieldsWith('address', 'destination').filter((name) => name !== 'rules');
 
 /** Lists every destination of a link, in its stored form or its API form. */
-export function destinationsOf({ url, expiredUrl, urlTemplate, rules = [] }: DestinationFields): Destination[] {
+export function destinationsOf(link: DestinationFields): Destination[] {
+  const { rules = [] } = link;
   const destinations: Destination[] = [];
-  if (url !== undefined) destinations.push({ field: 'url', url });
-  if (expiredUrl !== undefined) destinations.push({ field: 'expiredUrl', url: expiredUrl });
-  if (urlTemplate !== undefined) destinations.push({ field: 'urlTemplate', url: urlTemplate });
+  for (const field of urlFields) {
+    const url = link[field];
+    if (url !== undefined) destinations.push({ field, url });
+  }
   for (const [i, rule] of rules.entries()) destinations.push({ field: `rules[${i}].url`, url: rule.url });
   return destinations;
 }

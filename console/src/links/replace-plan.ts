@@ -24,7 +24,11 @@ export function planOf(links: readonly Api.Link[], from: string, to: string, inc
     const unchanged = similar.filter((host) => host !== otherHost).slice(0, examplesMax);
     const others = unchanged.length === 0 ? '' : ` Links to ${unchanged.join(', ')} are not changed.`;
     const count = `${formatNumber(edits.length)} of ${plural(links.length, 'link')}`;
-    return { edits, wwwVariant, summary: `This changes ${count}, including rules, templates and fallbacks.${others}` };
+    return {
+      edits,
+      wwwVariant,
+      summary: `This changes ${count}, including rules, templates, fallbacks and card images.${others}`,
+    };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { edits: [], summary: `${error.message}.` };

@@ -28,7 +28,7 @@ async function setUp() {
   };
 }
 
-test('previews, replaces and restores every kind of destination, and revives no expired link', async () => {
+test('previews, replaces and restores every kind of address, and revives no expired link', async () => {
   const { api, cli, create, replace, undo, shards, input } = await setUp();
   await create('plain');
   await create('other', { url: 'https://www.old.example/' });
@@ -39,6 +39,7 @@ test('previews, replaces and restores every kind of destination, and revives no 
       { percent: 10, url: elsewhere },
     ],
   });
+  await create('card', { url: elsewhere, cardImageUrl: oldUrl });
   await create('template', { url: elsewhere, urlTemplate: `${oldUrl}/{path}` });
   await create('expired', {
     url: elsewhere,
@@ -54,16 +55,16 @@ test('previews, replaces and restores every kind of destination, and revives no 
   expect(before).toContain('"status":"expired"');
 
   const preview = await cli(...replace, '--dry-run');
-  expect(preview.out).toContain('This would change 4 links.');
+  expect(preview.out).toContain('This would change 5 links.');
   expect(preview.out).toContain(`rule  ${oldUrl} -> ${newUrl}`);
   expect(preview.err).toContain('subdomains are not replaced: www.old.example');
   const reverse = await cli('link', 'replace', 'www.old.example', 'new.example', '--dry-run');
   expect(reverse.err).toContain('not replaced: old.example');
   expect(existsSync(input)).toBe(false);
-  expect(await cli(...replace)).toMatchObject({ exitCode: 0, out: 'changed 4 links' });
+  expect(await cli(...replace)).toMatchObject({ exitCode: 0, out: 'changed 5 links' });
   expect(await state()).toBe(before.replaceAll(oldUrl, newUrl));
   expect(await cli(...replace)).toMatchObject({ exitCode: 0, out: 'changed 0 links' });
-  expect(await undo()).toMatchObject({ exitCode: 0, out: 'restored 4 links' });
+  expect(await undo()).toMatchObject({ exitCode: 0, out: 'restored 5 links' });
   expect(await state()).toBe(before);
 });
 

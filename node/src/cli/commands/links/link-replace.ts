@@ -56,7 +56,7 @@ export const linkReplace = command({
   path: ['link', 'replace'],
   summary: 'Replace a host or URL prefix in the destinations of many links',
   details: [
-    'Changes destinations, rules, templates and fallback URLs, also of expired links. The host must match exactly, and a path in whole segments.',
+    'Changes destinations, rules, templates, fallback URLs and card images, also of expired links. The host must match exactly, and a path in whole segments.',
     'In a terminal, the command shows a preview and asks for confirmation. It saves an undo file before it changes any link.',
     'Links that are blocked, are edited meanwhile, or that you may not change are listed, and the command then exits with 1. An interrupted run can be repeated or undone.',
   ],

@@ -8,6 +8,7 @@ import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, newBytes } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { fieldsWith } from '@shortlink/common/links/field-roles.ts';
 import type { Destination } from '@shortlink/common/links/link-destinations.ts';
 import { hashOfText } from './hash-of-text.ts';
 import { setUint64 } from './keys.ts';
@@ -72,11 +73,17 @@ export const clickIdPrefix = 'v';
 /** Precedes the position in the index key of a click event. A position starts with a zero byte. */
 export const clickIndexPrefix: Uint8Array = Uint8Array.of(1);
 
+/** An event has the fields of its link under their own names, except for the further destinations. */
+const erasedNames = new Set<string>([...fieldsWith('isErased', true), 'otherDestinations']);
+
 /** Returns what the purge of its link leaves of an event: nothing of a click, and `event` itself if it has nothing to erase. */
 export function afterPurge(event: AuditEvent): AuditEvent | undefined {
   if (event.type === 'link.clicked') return undefined;
-  const { url, otherDestinations, creatorId, externalId, ...kept } = event;
-  return (url ?? otherDestinations ?? creatorId ?? externalId) === undefined ? event : kept;
+  const erased = Object.entries(event).filter(([name, value]) => value !== undefined && erasedNames.has(name));
+  if (erased.length === 0) return event;
+  const kept = { ...event };
+  for (const [name] of erased) Reflect.deleteProperty(kept, name);
+  return kept;
 }
 
 export function eventIndexKey(event: AuditEvent): Uint8Array {

@@ -6,7 +6,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { defaultDomain, joinCode } from '@shortlink/common/links/domains.ts';
 import { importMarks } from '@shortlink/common/links/import-mark.ts';
-import { normalizeTag } from '@shortlink/common/links/link-attributes.ts';
+import { cardOf, normalizeTag } from '@shortlink/common/links/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { hasWantedTags } from '../../../services/links/reuse/link-identity.ts';
@@ -38,14 +38,15 @@ export async function createLink(exchange: Exchange, fields: NewFields, reuse: b
     if (!(error instanceof ServiceError)) throw error;
     return undefined;
   });
-  for (const { code, creatorId, redirectStatus, forwardQuery = false } of candidates(exchange, fields, found)) {
+  for (const candidate of candidates(exchange, fields, found)) {
+    const { code, creatorId, redirectStatus, forwardQuery = false } = candidate;
     if (!(await isTrusted(exchange, code, creatorId))) continue;
-    // An import sets these two options from the source's behavior, and clients cannot or do not state them.
+    // An import sets these two options from the source's behavior, and clients cannot or do not state them, or a card.
     const options = { redirectStatus, forwardQuery: fields['forwardQuery'] ?? forwardQuery };
     // The code of a link includes its domain.
     const place = { code, domain: undefined, codeLength: undefined, creatorId };
     try {
-      return await create(exchange, { ...fields, ...options, ...place, reuse });
+      return await create(exchange, { ...cardOf(candidate), ...fields, ...options, ...place, reuse });
     } catch (error) {
       if (!hasKind(error, 'conflict', 'forbidden', 'invalid')) throw error;
     }

@@ -16,7 +16,7 @@ import type { Link } from '../../../core/links/rows/link.ts';
 import type { Holder } from '../../shared/code-holders.ts';
 import { statusConflict } from '../../shared/result-errors.ts';
 import { unknownPasswordHash } from '../fields/passwords.ts';
-import { visibleDifferences } from '../reuse/link-identity.ts';
+import { unmetFields, visibleDifferences } from '../reuse/link-identity.ts';
 import { isLive, keepsEdits, withNotes } from './import-plan.ts';
 import type { ImportOptions, LiveRow, Plan } from './import-plan.ts';
 import { lacksHash } from './imported-link.ts';
@@ -105,21 +105,27 @@ function overEdit(update: Plan, { message, takesTotal }: LocalEdit, options: Imp
 function compared(row: LiveRow, { code, link, removal }: KnownLink, options: ImportOptions): Plan {
   if (removal === 'deleted')
     return { status: 'conflict', code, message: 'the link is in the trash; an import that updates links restores it' };
-  const visible = differencesOf(row, link);
+  const unmet = unmetFields(link, describedLink(row, link));
   // Even a row without an owner expects one, which is the caller.
   const expected = updatedLink(row, link, row.link.creatorId);
-  const all = [...visible, ...otherDifferences(expected, link)];
+  const all = [...new Set([...unmet, ...otherDifferences(expected, link)])];
   const isStrict = options.strict === true || options.onConflict === 'update' || removal === 'expired';
   // A restriction that was added here needs no attention.
   const isEdited = !isStrict && all.length > 0 && localEditOf(row, link, removal) !== undefined;
   const matters = (name: string): boolean => !isEdited || !lacksRestriction(row.link, name);
-  if (visible.some(matters)) return { status: 'conflict', code, message: unchanged(all), differences: visible };
+  // Neither does a tag that was removed here, or a card that was added.
+  const needsUpdate = (name: string): boolean => matters(name) && !(isEdited && isDescriptionEdit(row.link, name));
+  if (unmet.some(needsUpdate)) return { status: 'conflict', code, message: unchanged(all), differences: unmet };
   const noted = all.filter(matters);
   return withNotes(
     { status: 'exists', code },
     noted.length > 0 ? unchanged(noted) : undefined,
     ignoredTotal(row, link),
   );
+}
+
+function isDescriptionEdit(link: Link, name: string): boolean {
+  return name === 'tags' || publicAttributeNames.some((one) => one === name && link[one] === undefined);
 }
 
 function lacksRestriction(link: Link, name: string): boolean {
@@ -130,7 +136,7 @@ function lacksRestriction(link: Link, name: string): boolean {
 function planUpdate(row: LiveRow, before: KnownLink, options: ImportOptions): Plan | undefined {
   const { code, link, removal } = before;
   const after = updatedLink(row, link, row.given.creatorId ?? options.defaultCreatorId ?? link.creatorId);
-  const changed = [...visibleDifferences(after, link), ...otherDifferences(after, link)];
+  const changed = [...new Set([...visibleDifferences(after, link), ...otherDifferences(after, link)])];
   if (changed.length === 0 && removal !== 'deleted') return undefined;
   const option = statusConflictOf(after);
   if (option !== undefined) return { status: 'invalid', code, message: statusConflict(option).message };

@@ -405,3 +405,30 @@ test('the result of a row without a code has a reason only if its message report
   await one({ code: 'a', url });
   expect((await one({ code: 'a', url: other }, { onConflict: 'rename' })).reason).toBeUndefined();
 });
+
+describe('the comparison of a row with its link', () => {
+  test.each([{ cardTitle: 'Blue' }, { tags: ['customer:9'] }, { externalId: 'order-1' }])(
+    'finds a conflict in %j, which an update resolves',
+    async (fields) => {
+      await one({ url, code: 'a' });
+      const row = { url, code: 'a', ...fields };
+      expect(await one(row)).toMatchObject({ status: 'conflict', code: 'a', differences: Object.keys(fields) });
+      expect(await one(row, update)).toMatchObject({ status: 'updated', differences: Object.keys(fields) });
+      expect(await one(row)).toMatchObject({ status: 'exists' });
+    },
+  );
+
+  test('accepts a card that was added here, and a tag that was removed here', async () => {
+    const row = { url, tags: ['old'] };
+    const code = await codeOf(row);
+    await links.update(code, { tags: [], cardTitle: 'New' }, options);
+    expect(await one(row)).toMatchObject({ ...result('exists', 'cardTitle, tags'), code });
+  });
+
+  test('gives each card a link, and finds it again', async () => {
+    const rows = Array.from({ length: 9 }, (_, i) => ({ url, cardTitle: `Shoes ${i}` }));
+    const codes = (await all(rows)).map(({ code }) => defined(code, 'code'));
+    expect(await Promise.all(codes.map(get))).toMatchObject(rows);
+    expect(await all(rows.toReversed())).toMatchObject(codes.toReversed().map((code) => ({ status: 'exists', code })));
+  });
+});

@@ -4,7 +4,9 @@
 import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
+import { fieldsWith } from '@shortlink/common/links/field-roles.ts';
 import type { Alphabet } from '../../../core/links/codes/code-space.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { inAlphabet } from '../fields/code-alphabets.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { derivedCodesMax } from '../reuse/link-finder.ts';
@@ -15,8 +17,13 @@ import { truncated } from './fit-descriptions.ts';
 import type { ImportOptions, LiveRow } from './import-plan.ts';
 import { lacksHash } from './imported-link.ts';
 
+/** These fields have fixed places in the hash. Any other field with the same role follows them if it is set. */
+const hashedContent = ['url', 'title', 'tags', 'notes', 'creatorId', 'expiredUrl', 'forwardQuery', 'rules'] as const;
 const hashedRestrictions = ['disabled', 'expiresAtMs', 'validFromMs', 'passwordHash', 'maxVisits'] as const;
-const unhashedOptions = ['forwardPath', 'urlTemplate', 'redirectStatus', 'confirmVisit'] as const;
+const hashedVariants = ['forwardPath', 'urlTemplate', 'redirectStatus', 'confirmVisit'] as const;
+const placed = new Set<string>([...hashedContent, ...hashedRestrictions, ...hashedVariants, 'externalId']);
+const furtherContent = fieldsWith('rowIdentity', 'content').filter((name) => !placed.has(name));
+const furtherVariants = fieldsWith('rowIdentity', 'variant').filter((name) => !placed.has(name));
 /** The number of characters after the hyphen that a renamed code gets. */
 const suffixLength = 6;
 
@@ -50,14 +57,17 @@ export function* contentCodes(
 ): Generator<string> {
   const { link, domain, given } = row;
   const { prefix = '', codeLength = policy.codeLength } = wantedOf(row);
-  // The hash omits values that can change between two exports, such as clicks.
-  const { url, title, tags, notes, expiredUrl, forwardQuery, rules } = link;
-  const stated = lacksHash(given) ? { ...link, passwordHash: undefined } : link;
-  const restrictions = hashedRestrictions.map((name) => stated[name]);
+  const passwordHash = lacksHash(given) ? undefined : link.passwordHash;
+  const stated: Link = { ...link, creatorId, passwordHash, confirmVisit: given.confirmVisit || undefined };
+  const valuesOf = (names: readonly (keyof Link)[]): readonly unknown[] => names.map((name) => stated[name]);
+  const entriesOf = (names: readonly (keyof Link)[]): readonly unknown[] =>
+    names.filter((name) => stated[name] !== undefined).map((name) => [name, stated[name]]);
   const id = link.externalId === undefined ? [] : [link.externalId];
-  const content = [url, title, tags, notes, creatorId, expiredUrl, forwardQuery, rules, restrictions, ...id];
-  // Rows with other options may have taken the numbered codes, so the last one depends on those options.
-  for (const salt of [0, 1, 2, 3, unhashedOptions.map((name) => link[name])]) {
+  const content = [...valuesOf(hashedContent), valuesOf(hashedRestrictions), ...id, ...entriesOf(furtherContent)];
+  // Other variants of the row may have taken the numbered codes, so the last ones depend on the variant.
+  const variant = valuesOf(hashedVariants);
+  const further = entriesOf(furtherVariants);
+  for (const salt of [0, 1, 2, 3, variant, ...(further.length === 0 ? [] : [[...variant, ...further]])]) {
     let hash = sha256(utf8(JSON.stringify([salt, content])));
     if (key !== undefined)
       hash = sha256(concatBytes(key, hash, sha256(utf8(JSON.stringify([domain, prefix, given.source?.key])))));

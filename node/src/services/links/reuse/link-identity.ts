@@ -4,8 +4,9 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { concatBytes, equalBytes, toHex } from '@shortlink/common/bytes.ts';
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/links/domains.ts';
-import { apiNameOf, optionNamesIn, optionsOf } from '@shortlink/common/links/link-attributes.ts';
-import type { LinkOptions } from '@shortlink/common/links/link-attributes.ts';
+import { apiNameOfField, fieldsWith, rolesOf } from '@shortlink/common/links/field-roles.ts';
+import { optionsOf, publicAttributeNames } from '@shortlink/common/links/link-attributes.ts';
+import type { LinkAttributes, LinkOptions } from '@shortlink/common/links/link-attributes.ts';
 import type { Alphabet } from '../../../core/links/codes/code-space.ts';
 import { encodeAttributes } from '../../../core/links/rows/attribute-block.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
@@ -14,7 +15,7 @@ import { writeOptionalNumber } from '../../shared/idempotency-keys.ts';
 import { inAlphabet } from '../fields/code-alphabets.ts';
 
 export interface WantedLink {
-  readonly link: Pick<Link, 'url' | 'creatorId' | 'expiresAtMs'> & LinkOptions;
+  readonly link: Pick<Link, 'url' | 'creatorId' | 'expiresAtMs'> & LinkAttributes;
   /** Undefined for the default domain. */
   readonly domain: string | undefined;
   /** If set, no other code is considered. */
@@ -35,26 +36,37 @@ export function exclusiveOption({ passwordHash, maxVisits }: LinkOptions): strin
   return maxVisits ? 'maxVisits' : undefined;
 }
 
-type Behavior = Pick<Link, 'url' | 'expiresAtMs'> & Partial<Pick<Link, 'disabled' | 'block'>> & LinkOptions;
+type ComparedLink = Partial<Link>;
+
+const visibleFields = fieldsWith('compared', 'always', 'byPresence');
+const visibleDescriptions = publicAttributeNames.filter((name) => rolesOf(name).compared === 'always');
+const statedFields = fieldsWith('compared', 'ifStated');
 
 /** Returns the API names of the fields that make visitors of two links get different responses. */
-export function visibleDifferences(a: Behavior, b: Behavior): readonly string[] {
-  const first = optionsOf(a);
-  const second = optionsOf(b);
-  const options = optionNamesIn({ ...first, ...second }).filter(
-    (name) =>
-      name !== 'importedVisits' &&
-      first?.[name] !== second?.[name] &&
-      // Equal rules can list their fields in different orders, but have one encoding.
-      !equalBytes(encodeAttributes({ [name]: first?.[name] }), encodeAttributes({ [name]: second?.[name] })),
-  );
-  const differences: string[] = [];
-  if (a.url !== b.url) differences.push('url');
-  if (a.expiresAtMs !== b.expiresAtMs) differences.push('expiresAt');
-  if (Boolean(a.disabled) !== Boolean(b.disabled)) differences.push('disabled');
-  if (Boolean(a.block) !== Boolean(b.block)) differences.push('blocked');
-  for (const name of options) differences.push(apiNameOf(name));
-  return differences;
+export function visibleDifferences(a: ComparedLink, b: ComparedLink): readonly string[] {
+  return visibleFields.filter((name) => !isEqual(name, a, b)).map(apiNameOfField);
+}
+
+/** A field of `Link` that has no roles does not compile here. */
+function isEqual(name: keyof Link, a: ComparedLink, b: ComparedLink): boolean {
+  if (a[name] === b[name]) return true;
+  if (rolesOf(name).compared === 'byPresence') return Boolean(a[name]) === Boolean(b[name]);
+  // Equal rules can list their fields in different orders, but have one encoding.
+  if (typeof a[name] === 'object' && typeof b[name] === 'object')
+    return equalBytes(encodeAttributes({ [name]: a[name] }), encodeAttributes({ [name]: b[name] }));
+  return !a[name] && !b[name];
+}
+
+/**
+ * Returns the API names of the fields in which an existing link does not do what was asked. External IDs, reuse and
+ * imports all decide with this function.
+ */
+export function unmetFields(link: ComparedLink, wanted: ComparedLink): readonly string[] {
+  const lacking = statedFields.filter((name) => {
+    const present = [link[name]].flat();
+    return [wanted[name] ?? []].flat().some((value) => !present.includes(value));
+  });
+  return [...visibleDifferences(link, wanted), ...lacking.map(apiNameOfField)];
 }
 
 /** A link with an external ID belongs to one record of its application, and is erased with it. */
@@ -63,7 +75,7 @@ export function isReusable(link: Link, wanted: WantedLink): boolean {
     link.externalId === undefined &&
     hasWantedPlace(link, wanted) &&
     hasWantedTags(link, wanted.tags) &&
-    visibleDifferences(link, wanted.link).length === 0
+    unmetFields(link, wanted.link).length === 0
   );
 }
 
@@ -98,10 +110,13 @@ export function derivedCode(
   wanted: WantedLink & { readonly codeLength: number; readonly alphabet?: Alphabet },
   position: number,
 ): string {
-  const { prefix = '', codeLength, domain, tags = [], alphabet = 'full' } = wanted;
+  const { link, prefix = '', codeLength, domain, alphabet = 'full' } = wanted;
   const input = new ByteWriter().raw(identityOf(wanted)).text(prefix).uint8(codeLength);
-  // All sets of tags share the first code, where requests without tags meet them. Sharing more would exhaust the sequence.
-  if (position > 0) for (const tag of tags.toSorted()) input.text(tag);
+  // All tags and cards share the first code, where requests without tags meet them. Sharing more would exhaust the sequence.
+  if (position > 0) {
+    for (const tag of link.tags?.toSorted() ?? []) input.text(tag);
+    input.raw(encodeAttributes(Object.fromEntries(visibleDescriptions.map((name) => [name, link[name]]))));
+  }
   const digest = sha256(input.finish());
   // The longest code needs more bits than one hash has.
   const halves = [0, 1].map((half) => toHex(sha256(concatBytes(key, digest, Uint8Array.of(position, half)))));

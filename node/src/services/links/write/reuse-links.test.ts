@@ -197,13 +197,14 @@ describe('an import with reuse', () => {
     expect(planned.map((one) => one.code === code)).toEqual([true, true, false, false]);
     expect(
       await run([
-        { url, tags: ['new'] },
+        { url, notes: 'New' },
         { url, code: 'own' },
       ]),
     ).toEqual([
       { status: 'exists', code },
       { status: 'created', code: 'own' },
     ]);
+    expect(await run([{ url, tags: ['new'] }])).toEqual([{ status: 'conflict', code }]);
   });
 
   test('finds the links of an import without reuse', async () => {
@@ -250,4 +251,28 @@ describe('an import with reuse', () => {
     const results = await run([limited, limited, { url, hasPassword: true }, { ...limited, code: 'once' }]);
     expect(results.map(({ status }) => status)).toEqual(['invalid', 'invalid', 'invalid', 'created']);
   });
+});
+
+test.each([
+  (i: number) => ({ cardTitle: `Shoes ${i}` }),
+  (i: number) => ({ cardImageUrl: `${url}${i}.png` }),
+  (i: number) => ({ tags: [`customer:${i}`] }),
+])('requests with different cards or tags each get a link, and find it again without search (%#)', async (fieldsOf) => {
+  const plain = await reuse();
+  const codes = [];
+  for (let i = 0; i < 12; i++) {
+    const link = await reuse(fieldsOf(i));
+    expect(link).toMatchObject(fieldsOf(i));
+    codes.push(link.code);
+  }
+  for (const [i, code] of codes.entries()) expect(await reuse(fieldsOf(i))).toMatchObject({ code, reused: true });
+  expect(await reuse()).toMatchObject({ code: plain.code, reused: true });
+});
+
+test('a link may have further tags, but no card that the request lacks', async () => {
+  const { code } = await reuse({ tags: ['a', 'b'] });
+  expect(await reuse({ tags: ['B'] })).toMatchObject({ code, reused: true });
+  await links.update(code, { cardTitle: 'Red shoes' }, options);
+  expect(await reuse()).not.toHaveProperty('cardTitle');
+  expect(await reuse({ cardTitle: 'Red shoes' })).toMatchObject({ code, reused: true });
 });

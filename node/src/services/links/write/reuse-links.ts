@@ -62,9 +62,11 @@ export async function reuseOrCreate(
 function wantedOf({ link }: CheckedRequest): WantedLink {
   const { url, code, codeLength, expiresAtMs, creatorId = anonymousCreatorId, attributes, reuseRules } = link;
   const domain = code === undefined ? link.domain : splitCode(code).domain;
-  const tags = reuseRules?.comparesTags === true && code === undefined ? attributes?.tags : undefined;
+  const isExact = reuseRules?.comparesTags === true;
+  const tags = isExact && code !== undefined ? undefined : attributes?.tags;
   const skipsSearch = reuseRules?.skipsSearch;
-  return { link: { ...attributes, url, creatorId, expiresAtMs }, domain, code, codeLength, tags, skipsSearch };
+  const wanted = { ...attributes, url, creatorId, expiresAtMs, tags };
+  return { link: wanted, domain, code, codeLength, tags: isExact ? tags : undefined, skipsSearch };
 }
 
 /** The client's idempotency key is not used, because a shard would reject it with a second code. */
