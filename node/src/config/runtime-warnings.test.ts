@@ -6,23 +6,19 @@ import { expect, test } from 'vitest';
 import tools from '../../../tools/package.json' with { type: 'json' };
 import { runtimeWarnings } from './runtime-warnings.ts';
 
-test.each([
-  ['24.20.0', '24.24.0'],
-  ['24.23.0', '24.24.0'],
-  ['25.9.0', '26.15.0'],
-  ['26.9.0', '26.15.0'],
-])('on Node.js %s, a node recommends %s', (version, fixed) => {
+test.each(['24.20.0', '24.23.0'])('on Node.js %s, a node recommends the security release', (version) => {
   expect(runtimeWarnings(version)).toEqual([
-    `Node.js ${version} has known security vulnerabilities; upgrade it to ${fixed} or later`,
+    `Node.js ${version} has known security vulnerabilities; upgrade it to 24.24.0 or later`,
   ]);
 });
 
-test.each(['24.24.0', '24.24.10', '24.100.0', '26.15.0', '27.0.0-nightly1'])(
-  'Node.js %s causes no warning',
-  (version) => {
-    expect(runtimeWarnings(version)).toEqual([]);
-  },
-);
+test.each(['25.9.0', '26.15.0', '26.15.1', '27.0.0-nightly1'])('Node.js %s is reported as untested', (version) => {
+  expect(runtimeWarnings(version)).toEqual([expect.stringMatching(/is untested.*latest release of Node\.js 24$/)]);
+});
+
+test.each(['24.24.0', '24.24.10', '24.100.0'])('Node.js %s causes no warning', (version) => {
+  expect(runtimeWarnings(version)).toEqual([]);
+});
 
 test(
   'the release before the latest security release of the pinned Node.js causes a warning',

@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * The latest security release of each supported Node.js line (https://nodejs.org/en/blog/vulnerability). A test
- * compares the pinned line with its changelog. Review the others before each release, as docs/releasing.md describes.
+ * The latest security release of the pinned Node.js line (https://nodejs.org/en/blog/vulnerability). A test compares it
+ * with the changelog of that line. Nothing could check an entry for another line, so every other line gets a warning.
  */
-const securityReleases: Readonly<Record<number, string>> = { 24: '24.24.0', 26: '26.15.0' };
+const securityRelease = '24.24.0';
 
 /**
- * Warns if this version of Node.js has known vulnerabilities. A line that is newer than the table has none.
+ * Warns unless this version of Node.js is in the tested line, and has no known vulnerabilities.
  * @param version a value of `process.versions.node`
  */
 export function runtimeWarnings(version: string): string[] {
-  const fixed = Object.entries(securityReleases).find(([major]) => Number(major) >= Number.parseInt(version, 10))?.[1];
-  if (fixed === undefined || rankOf(version) >= rankOf(fixed)) return [];
-  return [`Node.js ${version} has known security vulnerabilities; upgrade it to ${fixed} or later`];
+  const line = Number.parseInt(securityRelease, 10);
+  if (Number.parseInt(version, 10) !== line)
+    return [
+      `Node.js ${version} is untested, and may have security vulnerabilities; use the latest release of Node.js ${line}`,
+    ];
+  if (rankOf(version) >= rankOf(securityRelease)) return [];
+  return [`Node.js ${version} has known security vulnerabilities; upgrade it to ${securityRelease} or later`];
 }
 
 /** `localeCompare` could compare versions too, but it would load the collation data into every node. */
