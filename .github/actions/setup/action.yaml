@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 name: Set up tools
-description: Installs Node.js, Go, Helm, kind, strace and third-party test data. Docker and kubectl come with the runner.
+description: Installs Node.js, Go, Helm, kind, the prerequisites of the tests and third-party test data. Docker and kubectl come with the runner.
+inputs:
+  stage: { default: '', description: The prefix of the stages whose own prerequisites to install too }
 runs:
   using: composite
   steps:
@@ -18,6 +20,6 @@ runs:
         install_only: true
     - shell: bash
       run: |
-        sudo apt-get update && sudo apt-get install --yes strace
+        node tools/ci/prerequisites.ts ${{ inputs.stage }}
         make conformance-data
         echo "CHROMIUM=$(command -v google-chrome)" >> "$GITHUB_ENV"

@@ -9,12 +9,8 @@ runs:
   using: composite
   steps:
     - uses: ./.github/actions/setup
-    - if: inputs.stage == 'source-build'
-      shell: bash
-      run: sudo apt-get install --yes libzstd-dev
-    - if: inputs.stage == 'processes'
-      shell: bash
-      run: sudo apt-get install --yes redis-server tcl
+      with:
+        stage: ${{ inputs.stage }}
     - if: inputs.new-seeds == 'true'
       shell: bash
       run: |
