@@ -28,6 +28,7 @@ it.for([
   ['0.8.0', separate],
   ['0.9.0', separate],
   ['0.10.0', separate],
+  ['0.11.0', separate],
 ] as const)(
   'a repeated import finds the links of release %s, and gives each guest a one-time link',
   { timeout: 20 * 60_000, tags: ['slow'] },

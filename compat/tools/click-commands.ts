@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the click commands of feature level 6 for make-effects.ts.
+// Builds the click commands of feature levels 6 and 12 for make-effects.ts.
 import type { Command, Release, Shard } from './released-machine.ts';
 
 /** Returns commands that append a segment, fold it and drop it. `n` selects their values, and which of them repeat. */
@@ -18,8 +18,18 @@ export function clickCommands(release: Release, shard: Shard, n: number): Comman
   const startsMs = Array.from({ length: 64 }, () => slotMs);
   const floor = { ifRevision: 0, value: release.encodeFloor({ lateBeforeMs: slotMs, startsMs }) };
   const batch = { writer: 'clicks', sequence, earlier: [], slotMs, segments: [{ partition, value }] };
+  const externalId = n % 4 === 0 ? undefined : `order-${n}`;
+  const report = {
+    id: `v${String(n).padStart(9, '0')}`,
+    series,
+    creatorId: 'ada',
+    externalId,
+    count: 1 + n,
+    atMs: shard.timeMs,
+  };
+  const events = n % 5 === 0 ? undefined : { keepMs: n % 2 === 0 ? 1_000_000 : 150, reports: [report] };
   return [
-    { type: 'appendClicks', ...batch, coldLookups: [] },
+    { type: 'appendClicks', ...batch, events, coldLookups: [] },
     { type: 'appendClicksOnce', dedup: release.dedup(), slotMs, series, value, coldLookups: [] },
     { type: 'foldClicks', folds: [fold], coldLookups: [] },
     { type: 'dropClicks', keys: [release.segmentKey(partition, slotMs, `clicks.${sequence}`)], floor },

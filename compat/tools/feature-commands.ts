@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the commands of feature levels 4 to 11 for make-effects.ts. The commands reuse a few codes and names, so that they
+// Builds the commands of feature levels 4 to 12 for make-effects.ts. The commands reuse a few codes and names, so that they
 // operate on the same rows.
 import { clickCommands } from './click-commands.ts';
 import type { Command, Release, Shard } from './released-machine.ts';
@@ -54,6 +54,7 @@ export function featureCommands(release: Release, shard: Shard, n: number): Comm
     ...expiryCommands(release, shard, n).map((command) => withExtension(release, command, n)),
     ...correctionCommands(release, n).map((command) => withExtension(release, command, n)),
     ...aliasCommands(release, n).map((command) => withExtension(release, command, n)),
+    ...integrationCommands(release, n),
     ...clickCommands(release, shard, n),
     ...release.sample(release.seriesCommand, { numRuns: 2, seed: n }).map((one) => inFewSeries(one, n)),
   ];
@@ -140,6 +141,18 @@ function aliasCommands({ dedup, createLink, recordSuffix }: Release, n: number):
     { ...record, dedup: dedup(), key: recordSuffix('linkAlias', `f ${code}`), value },
     createLink(code, { generated: true, url: 'alias-of:f' }),
     { ...record, dedup: dedup(), key: recordSuffix('aliasScan', 'position'), value: Uint8Array.of(n) },
+  ];
+}
+
+/** Returns the records of an external ID and of a purge of events, and a write to a stream that has a TTL. */
+function integrationCommands({ dedup, recordSuffix, appendStream, changeStream }: Release, n: number): Command[] {
+  const value = pick([Uint8Array.of(n), Uint8Array.of(1), undefined], n);
+  const record = { type: 'writeRecord', value, expiresAtMs: undefined, ifRevision: undefined };
+  const create = { contentType: 'text/plain', ttlSeconds: 10, expiresAtMs: undefined, startsClosed: false };
+  return [
+    ...['externalId', 'eventPurge'].map((kind) => ({ ...record, dedup: dedup(), key: recordSuffix(kind, 'f') })),
+    n % 3 === 1 ? changeStream('idle', 'use', {}) : appendStream('idle', [`${n}`], { create }),
+    appendStream('idle', ['next'], { create }),
   ];
 }
 

@@ -41,7 +41,7 @@ writeFileSync(
 );
 
 /**
- * Runs the steps on a source shard, with additional commands from feature levels 4 to 11. Then copies that shard into a target
+ * Runs the steps on a source shard, with additional commands from feature levels 4 to 12. Then copies that shard into a target
  * shard, and runs the steps again on the target.
  */
 async function recordSplit(steps: readonly Step[], history: number): Promise<object[]> {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loads a release's state machine and test helpers. The module paths are those of release 0.10, and may differ in later
+// Loads a release's state machine and test helpers. The module paths are those of release 0.11, and may differ in later
 // releases.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -72,7 +72,7 @@ export interface Release {
   readonly updateLink: (code: string, fields: object) => Command;
   readonly deleteLink: (code: string) => Command;
   readonly recordSuffix: (kind: string, id: string) => Uint8Array;
-  readonly appendStream: (name: string, texts: readonly string[]) => Command;
+  readonly appendStream: (name: string, texts: readonly string[], fields?: object) => Command;
   readonly changeStream: (name: string, action: string, fields: object) => Command;
   readonly retireOldest: (shard: Shard) => void;
   readonly rowsOfGeneration: (shard: Shard, id: number) => readonly { key: Uint8Array; value: Uint8Array }[];
@@ -87,8 +87,9 @@ export async function loadRelease(tree: string): Promise<Release> {
   const helpers = ['test-shard', 'overlapping-merges', 'histories', 'lifecycle', 'commands', 'stream-commands'];
   const machine = [
     ...[...helpers, 'record-arbitraries', 'series-arbitraries'].map((name) => `testing/${name}`),
-    ...['results/result-codec', 'state/shard-state', 'rows/keys', 'rows/record-row', 'link-events', 'prepare'],
-    ...['rows/click-records', 'rows/click-cells', '../lifecycle/row-balance', 'entry-codec'],
+    ...['results/result-codec', 'state/shard-state', 'rows/keys', 'rows/record-row', 'prepare', 'entry-codec'],
+    ...['events/link-events', 'clicks/rows/click-records', 'clicks/rows/click-cells'].map((name) => `../links/${name}`),
+    '../lifecycle/row-balance',
   ];
   const modules = [
     ...machine.map((name) => `node/src/core/statemachine/${name}.ts`),

@@ -1,16 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { execFile } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -66,9 +56,6 @@ export async function runReleasedScenarios(run: ScenariosToRun): Promise<readonl
 function layOut(tree: string, directory: string): void {
   for (const name of ['package.json', 'vitest.config.ts', 'e2e'])
     cpSync(join(tree, name), join(directory, name), { recursive: true });
-  // The harness waits for a field of /readyz that is not in the manual, and that current nodes do not return.
-  const harness = join(directory, 'e2e', 'harness', 'test-node.ts');
-  writeFileSync(harness, readFileSync(harness, 'utf8').replace(' && health.writable', ''));
   for (const name of ['client', 'tools']) symlinkSync(join(tree, name), join(directory, name));
   const modules = join(directory, 'node_modules');
   mkdirSync(modules);

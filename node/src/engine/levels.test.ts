@@ -86,7 +86,7 @@ describe('the feature level of a cluster', () => {
     const raised = leaderOf(cluster)
       .ring.view()
       ?.state.events.findLast(({ kind }: ClusterEvent) => kind === 'levelRaised');
-    expect(raised?.reason).toMatch(/^to 12: all nodes have supported it for \d+ ms$/);
+    expect(raised?.reason).toMatch(/^to 13: all nodes have supported it for \d+ ms$/);
   });
 
   it('is raised only on request once an operator controls the cluster', async () => {
@@ -105,7 +105,7 @@ describe('the feature level of a cluster', () => {
     const response = await sendAdmin(cluster, { type: 'raiseLevel', to: newestLevel });
     expect(response).toEqual({
       type: 'refused',
-      message: 'level 12 requires release 0.11 or later on every node that is not OUT; waiting for: n2 (level 11)',
+      message: 'level 13 requires release 0.12 or later on every node that is not OUT; waiting for: n2 (level 12)',
     });
     expect(await sendAdmin(cluster, { type: 'raiseLevel', to: newestLevel + 1 })).toMatchObject({ type: 'refused' });
   });
@@ -120,7 +120,7 @@ describe('the feature level of a cluster', () => {
     expect(await sendAdmin(cluster, { type: 'raiseLevel', to: newestLevel })).toEqual({
       type: 'unavailable',
       message:
-        'level 12 requires release 0.11 or later on every node that is not OUT; waiting for: n2 (not responding)',
+        'level 13 requires release 0.12 or later on every node that is not OUT; waiting for: n2 (not responding)',
     });
     await cluster.stop(1);
     await cluster.run(60);

@@ -18,7 +18,7 @@ import { TestCluster } from './testing/test-cluster.ts';
 const levelSoakMs = 24 * 3_600_000;
 const ring = { suspectAfterMs: 1_000, downAfterMs: 3_000, outAfterMs: 6_000, brakePercent: 34 };
 const settings = { levelSoakMs, ring };
-const bothWays = 'either upgrade all nodes to release 0.10 first, or stop all nodes and start them with this release';
+const bothWays = 'either upgrade all nodes to release 0.11 first, or stop all nodes and start them with this release';
 
 /** Returns the volumes of a stopped cluster at `level`, which has one link and is controlled by an operator. */
 async function oldVolumes(level: number, nodes = 3): Promise<FakePlatter[]> {
@@ -69,8 +69,8 @@ async function runOlderRelease(cluster: TestCluster, i: number, hasMapInHello = 
 describe('a cluster below the minimum level', () => {
   it.each([
     { level: 1, nodes: 3 },
-    { level: 10, nodes: 3 },
-    { level: 10, nodes: 1 },
+    { level: 11, nodes: 3 },
+    { level: 11, nodes: 1 },
   ])('rises from level $level with $nodes nodes, without the soak time or the operator', async ({ level, nodes }) => {
     const cluster = new TestCluster(nodes, settings, { platters: await oldVolumes(level, nodes) });
     const published: ClusterMap[] = [];
@@ -81,7 +81,7 @@ describe('a cluster below the minimum level', () => {
   });
 
   it('does not wait for an absent node, which catches up later', async () => {
-    const cluster = new TestCluster(3, settings, { platters: await oldVolumes(10) });
+    const cluster = new TestCluster(3, settings, { platters: await oldVolumes(11) });
     await cluster.stop(2);
     await expectRaised(cluster, cluster.engines.slice(0, 2));
     cluster.start(2);
@@ -89,7 +89,7 @@ describe('a cluster below the minimum level', () => {
   });
 
   it('changes nothing while a node of an older release responds, and rises once that node stops', async () => {
-    const cluster = new TestCluster(3, settings, { platters: await oldVolumes(10) });
+    const cluster = new TestCluster(3, settings, { platters: await oldVolumes(11) });
     await runOlderRelease(cluster, 2);
     const upgraded = cluster.engines.slice(0, 2);
     const state = (): unknown =>
@@ -113,7 +113,7 @@ describe('a cluster below the minimum level', () => {
   });
 
   it.each([true, false])('gets no join request from an empty node (map in the response: %s)', async (hasMap) => {
-    const cluster = new TestCluster(1, settings, { platters: await oldVolumes(10, 1) });
+    const cluster = new TestCluster(1, settings, { platters: await oldVolumes(11, 1) });
     const requests = await runOlderRelease(cluster, 0, hasMap);
     const empty = cluster.start(1);
     await cluster.run(30);
@@ -143,7 +143,7 @@ it('a cluster does not form with an initial node below the minimum level', async
   await cluster.stop(2);
   cluster.start(2, { supportedLevel: minimumLevel - 1 });
   await cluster.run(50);
-  expect(engineAt(cluster, 0).health().waitingFor).toBe('release 0.10 or later on n2');
+  expect(engineAt(cluster, 0).health().waitingFor).toBe('release 0.11 or later on n2');
   await cluster.stop(2);
   cluster.start(2);
   await cluster.until('formation', () => cluster.engines.every((engine) => engine.health().ready));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An upgrade of the operator must change no pod of a cluster that release 0.10 created.
+// An upgrade of the operator must change no pod of a cluster that an earlier release created.
 import { describe, expect, it } from 'vitest';
 import { readCluster } from '../crd/read-cluster.ts';
 import type { Fields } from '../crd/schema.ts';
@@ -11,15 +11,33 @@ import { podHash } from './pod-hash.ts';
 import { formedFacts, withPod } from './testing/inputs.ts';
 import { recordedUid, releasedCluster, releasedImage, releasedObjects } from './testing/released-objects.ts';
 
-function inputOf(name: string, change: Fields = {}, status?: Fields): ClusterInput {
-  const written = releasedCluster(name);
+function inputFor(written: Fields, defaultImage: string, status?: Fields): ClusterInput {
   const metadata = { ...(written['metadata'] as Fields), namespace: 'default', uid: recordedUid };
-  const read = readCluster({ ...written, metadata, spec: { ...(written['spec'] as Fields), ...change }, status });
+  const read = readCluster({ ...written, metadata, status });
   if ('problems' in read) throw new Error(JSON.stringify(read.problems));
-  return clusterInputOf(read.cluster, read.cluster.spec.image ?? releasedImage);
+  return clusterInputOf(read.cluster, read.cluster.spec.image ?? defaultImage);
 }
 
+describe('a cluster of release 0.11', () => {
+  it.each([
+    ['minimal', '98ea71e5ad559ee9'],
+    ['full', '5025055a7277b547'],
+  ])('with the %s fixture keeps its pod hash and its node.yaml', (name, hash) => {
+    const input = inputFor(releasedCluster(name), releasedImage);
+    expect(podHash(input.pod)).toBe(hash);
+    const recorded = releasedObjects(name).find(({ kind }) => kind === 'ConfigMap');
+    expect(recorded).toHaveProperty('data', configMap(input, formedFacts).data);
+  });
+});
+
+// A resource keeps the defaults that the API server stored when it was created, through any number of upgrades.
 describe('a cluster of release 0.10', () => {
+  const image = 'shortlink/node:0.10.0';
+  function inputOf(name: string, change: Fields = {}, status?: Fields): ClusterInput {
+    const written = releasedCluster(name, '0.10');
+    return inputFor({ ...written, spec: { ...(written['spec'] as Fields), ...change } }, image, status);
+  }
+
   it.each([
     ['minimal', {}, '364489fca225f2ef'],
     ['full', {}, 'c472471de16935b6'],
@@ -41,11 +59,6 @@ describe('a cluster of release 0.10', () => {
     expect(podHash(inputOf(name, change).pod)).toBe(hash);
   });
 
-  it.each(['minimal', 'full'])('with the %s fixture keeps its node.yaml', (name) => {
-    const recorded = releasedObjects(name).find(({ kind }) => kind === 'ConfigMap');
-    expect(recorded).toHaveProperty('data', configMap(inputOf(name), formedFacts).data);
-  });
-
   it('passes the former default that it stores, which its nodes would otherwise lose after an upgrade', () => {
     const variables = optionVariables(inputOf('minimal').pod);
     expect(variables).toContainEqual({ name: 'SHORTLINK_LINKS_REJECT_OWN_PATH', value: 'false' });
@@ -54,7 +67,7 @@ describe('a cluster of release 0.10', () => {
 
   describe('with a provider', () => {
     const provider = { api: { publicUrl: 'https://a.example' }, oidc: { issuer: 'https://id.example', clientId: 'a' } };
-    const existing = { defaultImage: releasedImage };
+    const existing = { defaultImage: image };
     const created = { ...existing, defaultInvitations: false };
     const releasedHash = '86b7bdd165984013';
 

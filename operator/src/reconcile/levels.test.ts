@@ -4,16 +4,16 @@ import { PluginRig } from '../cli/testing/plugin-rig.ts';
 import { Scene } from './testing/scene.ts';
 
 const hourMs = 60 * 60_000;
-const old = 'shortlink/node:0.10.0';
-const next = 'shortlink/node:0.11.0';
+const old = 'shortlink/node:0.11.0';
+const next = 'shortlink/node:0.12.0';
 
-/** Creates a cluster of release 0.10. */
+/** Creates a cluster of release 0.11. */
 async function released(): Promise<Scene> {
   const scene = new Scene();
-  scene.nodes.oldImages.set(old, { version: '0.10.0', level: 11 });
+  scene.nodes.oldImages.set(old, { version: '0.11.0', level: 12 });
   await scene.want({ image: old });
   const { status } = await scene.settle();
-  expect(status?.level).toEqual({ current: 11, possible: 11 });
+  expect(status?.level).toEqual({ current: 12, possible: 12 });
   return scene;
 }
 
@@ -23,7 +23,7 @@ it("the status says while nodes are older than the operator's release", { tags: 
   expect(await condition()).toMatchObject({
     status: 'False',
     reason: 'Outdated',
-    message: expect.stringMatching(/links-0 \(0\.10\.0\).*spec\.image/),
+    message: expect.stringMatching(/links-0 \(0\.11\.0\).*spec\.image/),
   });
   await scene.want({ image: next });
   expect(await condition()).toMatchObject({ status: 'True', reason: 'Current' });
@@ -37,27 +37,27 @@ describe('the feature level after an upgrade', () => {
       const scene = await released();
       await scene.want({ image: next });
       const { status } = await scene.settle();
-      const message = 'Level 12 will be enabled when all nodes have supported it for a day: 0 hours so far.';
-      expect(status?.level).toEqual({ current: 11, possible: 12, message });
+      const message = 'Level 13 will be enabled when all nodes have supported it for a day: 0 hours so far.';
+      expect(status?.level).toEqual({ current: 12, possible: 13, message });
       expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Progressing', status: 'False' }));
       expect((await new PluginRig(scene).run('status')).out).toMatch(
-        /^level +11\. Level 12 will be enabled when all nodes/m,
+        /^level +12\. Level 13 will be enabled when all nodes/m,
       );
       await scene.double.run(24 * hourMs, hourMs);
-      expect((await scene.settle()).status?.level).toEqual({ current: 12, possible: 12 });
+      expect((await scene.settle()).status?.level).toEqual({ current: 13, possible: 13 });
       expect(scene.operator.reported).toContain('all nodes have supported it for a day');
     },
   );
 
   it('stays at spec.level, so a rollback remains possible', { tags: ['slow'] }, async () => {
     const scene = await released();
-    await scene.want({ image: next, level: 11 });
+    await scene.want({ image: next, level: 12 });
     await scene.settle();
     await scene.double.run(48 * hourMs, hourMs);
-    expect((await scene.settle()).status?.level).toMatchObject({ current: 11, possible: 12 });
+    expect((await scene.settle()).status?.level).toMatchObject({ current: 12, possible: 13 });
     await scene.want({ image: old });
     expect((await scene.settle()).status).toMatchObject({ readyReplicas: 3 });
-    await scene.want({ image: next, level: 12 });
-    expect((await scene.settle()).status?.level).toEqual({ current: 12, possible: 12 });
+    await scene.want({ image: next, level: 13 });
+    expect((await scene.settle()).status?.level).toEqual({ current: 13, possible: 13 });
   });
 });

@@ -15,7 +15,7 @@ const never = new AbortController().signal;
 async function released(): Promise<Scene> {
   const scene = new Scene();
   scene.replaceOperator(undefined, { defaultImage: releasedImage, defaultPullPolicy: undefined });
-  scene.nodes.oldImages.set(releasedImage, { version: '0.10.0', level: 11 });
+  scene.nodes.oldImages.set(releasedImage, { version: '0.11.0', level: 12 });
   await scene.want(releasedCluster('minimal')['spec'] as Fields);
   const { uid = '' } = (await scene.cluster()).metadata;
   const owner = { apiVersion: clusters.apiVersion, kind: clusters.kind, name: 'links', uid, controller: true };
@@ -33,7 +33,7 @@ async function released(): Promise<Scene> {
 }
 
 it(
-  'if release 0.10 created a cluster, the operator takes it over without restarting any pod',
+  'if release 0.11 created a cluster, the operator takes it over without restarting any pod',
   { tags: ['integration'] },
   async () => {
     const scene = await released();

@@ -9,11 +9,11 @@ import { RollbackScene } from './testing/rollback-scene.ts';
 import type { Scene } from './testing/scene.ts';
 
 // The tags are misleading, because the operator must not take a release from them.
-const old = 'node:0.11.0';
+const old = 'node:0.12.0';
 const previous = 'node:stable';
 const current = 'node:0.1.0';
 const never = new AbortController().signal;
-const bothWays = /links-0 \(0\.9\.0\).*set spec\.image to release 0\.10 first, or make a backup, set spec\.suspend/;
+const bothWays = /links-0 \(0\.10\.0\).*set spec\.image to release 0\.11 first, or make a backup, set spec\.suspend/;
 
 let world: RollbackScene;
 let scene: Scene;
@@ -39,9 +39,9 @@ function expectSameFiles(): void {
 beforeEach(async () => {
   world = new RollbackScene();
   ({ scene } = world);
-  scene.nodes.oldImages.set(old, { version: '0.9.0', level: 10 });
-  scene.nodes.oldImages.set(previous, { version: '0.10.0', level: 11 });
-  await scene.want({ image: old, level: 10 });
+  scene.nodes.oldImages.set(old, { version: '0.10.0', level: 11 });
+  scene.nodes.oldImages.set(previous, { version: '0.11.0', level: 12 });
+  await scene.want({ image: old, level: 11 });
   await scene.settle();
   nodeYaml = `${configFileOf(scene.double.core, oldPods()[0] ?? expect.unreachable())}# an earlier operator\n`;
   const { apiVersion, kind } = resources.configMap;
@@ -50,7 +50,7 @@ beforeEach(async () => {
   await scene.kubectl.apply(resources.configMap, config, { fieldManager: 'earlier', force: true }, never);
 });
 
-describe('while pods run a release before 0.10', () => {
+describe('while pods run a release before 0.11', () => {
   it('the status names both ways to upgrade, and a change reaches neither the template nor node.yaml', async () => {
     const before = { template: template(), pods: scene.uids(pods) };
     for (const change of [{}, { logLevel: 'debug' }, { replicas: 4 }]) {
@@ -78,17 +78,17 @@ describe('while pods run a release before 0.10', () => {
     await scene.want({ suspend: false, image: current });
     const { status } = await scene.settle();
     expect(images()).toEqual([current, current, current]);
-    expect(status).toMatchObject({ summary: 'Healthy', level: { current: 11 } });
+    expect(status).toMatchObject({ summary: 'Healthy', level: { current: 12 } });
   });
 
-  it('a rolling upgrade through 0.10 works', async () => {
+  it('a rolling upgrade through 0.11 works', async () => {
     await scene.want({ image: previous, logLevel: 'debug' });
     await scene.settle(expectSameFiles);
     expect(images()).toEqual([previous, previous, previous]);
     expect(world.pods().filter((pod) => world.configOf(pod)?.includes('debug') === true)).toHaveLength(3);
     expect(await degraded()).toMatchObject({ status: 'False' });
     await scene.want({ image: current });
-    expect((await scene.settle()).status).toMatchObject({ summary: 'Healthy', level: { current: 11 } });
+    expect((await scene.settle()).status).toMatchObject({ summary: 'Healthy', level: { current: 12 } });
   });
 
   it.each([10, 200])('a direct upgrade stops at the first pod, and can be rolled back after %i s', async (seconds) => {
@@ -102,6 +102,6 @@ describe('while pods run a release before 0.10', () => {
     const { status } = await scene.settle(expectSameFiles);
     expect(images()).toEqual([old, old, old]);
     expect(scene.uids(pods)).toEqual(expect.arrayContaining(others));
-    expect(status).toMatchObject({ readyReplicas: 3, level: { current: 10 } });
+    expect(status).toMatchObject({ readyReplicas: 3, level: { current: 11 } });
   });
 });

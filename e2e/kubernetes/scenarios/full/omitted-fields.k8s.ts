@@ -24,11 +24,11 @@ const authority = nodePki.newAuthority('company CA', validity);
 type Send = (token: string, method: string, path: string, body?: object) => Promise<Response>;
 
 scenario(
-  'a cluster of release 0.10 is upgraded under load, and no omitted field or replaced credential then costs data or a protection',
+  'a cluster of release 0.11 is upgraded under load, and no omitted field or replaced credential then costs data or a protection',
   { limitMs: 2_400_000, needs: ['release', 'objectStore', 'namespaces'], isExclusive: true },
   async (world) => {
     const { namespace, provider } = world;
-    await using operator = await provider.installRelease('0.10.0');
+    await using operator = await provider.installRelease('0.11.0');
     await using storageClass = await secondStorageClass(world);
     const { spec: objectStore } = await world.objectStoreSpec();
     const podNames = `*.links-nodes.${namespace}.svc`;
@@ -36,7 +36,7 @@ scenario(
     const cluster = await world.createWithoutWaiting({
       objectStore,
       storage: { storageClassName: storageClass.name },
-      tls: await tlsFor(world, 'pods-only', [podNames]),
+      tls: await tlsFor(world, 'first', [podNames, apiHost]),
       keyResources: { namespaces: [{ name: namespace, roles: ['viewer'] }] },
     });
     await world.createWithoutWaiting({ suspend: true, services: { api: { type: 'NodePort' } } }, 'exposed');
@@ -55,7 +55,7 @@ scenario(
     const { token: admin } = (await created.json()) as { token: string };
     await using load = await Load.start(asTarget(exposed, admin), { pauseMs: 1000 });
     await applyKey(world, 'shop');
-    await expect.poll(async () => keyValue(world, 'shop', 'API'), polling).toBe(`http://${apiHost}`);
+    await expect.poll(async () => keyValue(world, 'shop', 'API'), polling).toBe(`https://${apiHost}`);
     await cluster.requestUpload();
     await cluster.untilUploaded(stepMs);
     const [pods, volumes, ports] = [await cluster.podUids(), await volumesOf(world), await portsOf(world, 'exposed')];
@@ -65,7 +65,7 @@ scenario(
     await cluster.apply({ tls: await tlsFor(world, 'foreign', ['shop.other.svc']) });
     await untilReported(cluster, 'Stalled', podNames);
     expect([await cluster.podUids(), await portsOf(world, 'exposed')]).toEqual([pods, ports]);
-    expect(await keyValue(world, 'shop', 'API')).toBe(`http://${apiHost}`);
+    expect(await keyValue(world, 'shop', 'API')).toBe(`https://${apiHost}`);
 
     const own = randomUUID();
     await writeSecret(world, 'own', { token: own });
@@ -74,13 +74,12 @@ scenario(
         image: provider.images.node,
         replicas: undefined,
         storage: { storageClassName: undefined },
-        tls: await tlsFor(world, 'complete', [podNames, apiHost]),
+        tls: await tlsFor(world, 'second', [podNames, apiHost]),
         apiTokens: { secretRef: { name: 'own' } },
       });
       await cluster.untilConverged(stepMs);
     });
     await untilRejected(generated);
-    await expect.poll(async () => keyValue(world, 'shop', 'API'), polling).toBe(`https://${apiHost}`);
     expect(await callPeerAs(world, 'shop.other.svc')).toContain('tls.peer.allowedNames');
     const replaced = await keyValue(world, 'shop', 'TOKEN');
     expect((await send(replaced, 'GET', 'links/none')).status).toBe(404);

@@ -10,9 +10,9 @@ import { condition } from '../../world/tested-cluster.ts';
 import type { TestedCluster } from '../../world/tested-cluster.ts';
 import type { World } from '../../world/world.ts';
 
-const latestRelease = '0.10.0';
+const latestRelease = '0.11.0';
 /** A release that cannot share a cluster with this one. */
-const unsupportedRelease = '0.9.0';
+const unsupportedRelease = '0.10.0';
 /** Long enough for the new operator to reconcile the cluster several times. */
 const watchedMs = 20_000;
 const stepMs = 300_000;
@@ -76,7 +76,7 @@ async function resumeWithNewImage(world: World, report: World): Promise<void> {
   await upgradeOperator(world, operator, cluster);
   expect(await cluster.condition('Degraded')).toMatchObject({
     reason: 'Refused',
-    message: expect.stringMatching(/spec\.image to release 0\.10 first, or .*spec\.suspend/),
+    message: expect.stringMatching(/spec\.image to release 0\.11 first, or .*spec\.suspend/),
   });
   await cluster.apply({ suspend: true });
   await cluster.until(

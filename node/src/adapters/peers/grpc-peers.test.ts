@@ -68,11 +68,11 @@ it.each([
 });
 
 it.each([
-  { level: 12, supportedLevel: 11, words: 'the cluster is at feature level 12, but this node supports only level 11' },
-  { level: 10, supportedLevel: 10, words: 'either upgrade all nodes to release 0.10 first, or stop all nodes' },
+  { level: 13, supportedLevel: 12, words: 'the cluster is at feature level 13, but this node supports only level 12' },
+  { level: 11, supportedLevel: 11, words: 'either upgrade all nodes to release 0.11 first, or stop all nodes' },
   { level: 1, supportedLevel: 0, words: 'a node that supports only feature level 1 cannot run beside this release' },
-  { level: 10, supportedLevel: 11, words: undefined },
-  { level: 12, supportedLevel: 12, words: undefined },
+  { level: 11, supportedLevel: 12, words: undefined },
+  { level: 13, supportedLevel: 13, words: undefined },
 ])('checks a caller that supports level $supportedLevel, at level $level', async ({ level, supportedLevel, words }) => {
   const b = await fixture.addNode({ nodeId: 'node-b', clusterId: 'c', handler: handlers.b, level });
   const caller = stream(b.address).hello({ ...valid, supportedLevel });

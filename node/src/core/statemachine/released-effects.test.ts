@@ -28,7 +28,7 @@ interface History {
 
 // During an upgrade, replicas of the old and the new release apply the same entries. A code change that fails this test
 // needs a feature level (docs/adr/0034-feature-levels.md). Never change the test data.
-it.each(['0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8', '0.9', '0.10'])(
+it.each(['0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8', '0.9', '0.10', '0.11'])(
   'entries have the same effects and results as in release %s',
   (release) => {
     const file = join(import.meta.dirname, 'testdata', `effects-${release}.json`);

@@ -24,15 +24,15 @@ async function putKeys(cluster: ReshardingCluster, value: string): Promise<void>
   await cluster.write(...keys.map((key) => kvPut(key, value)));
 }
 
-/** Makes a stopped node's maps those of a cluster at level 10, which this program cannot form. */
+/** Makes a stopped node's maps those of a cluster at level 11, which this program cannot form. */
 async function lowerStoredMaps(platter: FakePlatter): Promise<void> {
   const disk = new FakeDisk(platter);
   const batch = disk.batch();
   for (const column of ['state', 'meta'] as const) {
     for (const { key, value } of disk.scan(column, { gte: Uint8Array.of(), lt: Uint8Array.of(255) }, { limit: 1e6 })) {
       const text = Buffer.from(value).toString('latin1');
-      if (text.includes('"level":11'))
-        batch.put(column, key, Buffer.from(text.replaceAll('"level":11', '"level":10'), 'latin1'));
+      if (text.includes('"level":12'))
+        batch.put(column, key, Buffer.from(text.replaceAll('"level":12', '"level":11'), 'latin1'));
     }
   }
   disk.write(batch, { sync: true });
@@ -72,7 +72,7 @@ it.each(Object.entries(halfDone))(
       sealAfterBytes: 1e9,
       merges: { maxCandidates: 2, targetBytes: 1 << 20 },
       backups: { bucket: backups, policy },
-      config: { supportedLevel: 11, maxHotBytes: 1 << 30 },
+      config: { supportedLevel: 12, maxHotBytes: 1 << 30 },
     });
     const { chunks } = cluster;
     await putKey(chunks, 0, 'backed up');
@@ -93,7 +93,7 @@ it.each(Object.entries(halfDone))(
     const objects = (): readonly string[] => [...namesIn(chunks.bucket), ...namesIn(backups)];
     const before = objects();
     for (let round = 0; round < 100; round++) await chunks.round();
-    expect([levelOf(engine.volume.map), objects(), node.events]).toEqual([10, before, []]);
+    expect([levelOf(engine.volume.map), objects(), node.events]).toEqual([11, before, []]);
     expect(route.mock.calls.filter(([{ shard }]) => shard > 0)).toEqual([]);
     expect(await cluster.admin({ type: 'beginSuccession', plan: splitAt(1, 'b'), force: true })).toMatchObject({
       type: 'unavailable',

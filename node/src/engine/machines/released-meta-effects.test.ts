@@ -18,7 +18,7 @@ const confState = { voters: [1], learners: [], votersOutgoing: [], learnersNext:
 
 // A node that was killed, or whose replica lags, applies the entries of an earlier release after an upgrade. It must
 // reach the same state as the replicas that applied them before. Never change the test data.
-it.each(['0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8', '0.9', '0.10'])(
+it.each(['0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8', '0.9', '0.10', '0.11'])(
   'the meta group’s entries have the same results, events and state as in release %s',
   (release) => {
     const file = join(import.meta.dirname, 'testdata', `meta-effects-${release}.json.zst`);

@@ -1,5 +1,30 @@
 # SPDX-License-Identifier: Apache-2.0
-# The objects that the operator of release 0.10.0 builds for its full fixture. Do not edit.
+# The objects that the operator of release 0.11.0 builds for its full fixture. Do not edit.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: links-nodes
+  namespace: default
+  labels:
+    team: web
+    shortlink.dev/cluster: links
+    app.kubernetes.io/component: node
+    app.kubernetes.io/name: shortlink
+    app.kubernetes.io/instance: links
+    app.kubernetes.io/managed-by: shortlink-operator
+  annotations:
+    owner: web
+    shortlink.dev/declared-metadata: '{"annotations":{"owner":"web"},"labels":{"team":"web"}}'
+    eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/links
+  ownerReferences:
+    - apiVersion: shortlink.dev/v1alpha1
+      kind: ShortLinkCluster
+      name: links
+      uid: 6f1f0f5e-0000-4000-8000-000000000001
+      controller: true
+      blockOwnerDeletion: true
+automountServiceAccountToken: false
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -89,6 +114,181 @@ data:
     tls.peer.certFile: "/etc/shortlink/tls/tls.crt"
     tls.peer.keyFile: "/etc/shortlink/tls/tls.key"
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: links-nodes
+  namespace: default
+  labels:
+    team: web
+    shortlink.dev/cluster: links
+    app.kubernetes.io/component: node
+    app.kubernetes.io/name: shortlink
+    app.kubernetes.io/instance: links
+    app.kubernetes.io/managed-by: shortlink-operator
+  annotations:
+    owner: web
+    shortlink.dev/declared-metadata: '{"annotations":{"owner":"web"},"labels":{"team":"web"}}'
+  ownerReferences:
+    - apiVersion: shortlink.dev/v1alpha1
+      kind: ShortLinkCluster
+      name: links
+      uid: 6f1f0f5e-0000-4000-8000-000000000001
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  type: ClusterIP
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    shortlink.dev/cluster: links
+    app.kubernetes.io/component: node
+  ports:
+    - name: redirect
+      port: 8080
+      targetPort: redirect
+      protocol: TCP
+    - name: api
+      port: 8081
+      targetPort: api
+      protocol: TCP
+    - name: grpc
+      port: 8082
+      targetPort: grpc
+      protocol: TCP
+    - name: peer
+      port: 8083
+      targetPort: peer
+      protocol: TCP
+    - name: ops
+      port: 9090
+      targetPort: ops
+      protocol: TCP
+    - name: live
+      port: 8084
+      targetPort: live
+      protocol: TCP
+    - name: tls-api
+      port: 8085
+      targetPort: tls-api
+      protocol: TCP
+    - name: tls-grpc
+      port: 8086
+      targetPort: tls-grpc
+      protocol: TCP
+    - name: tls-live
+      port: 8087
+      targetPort: tls-live
+      protocol: TCP
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: links-redirect
+  namespace: default
+  labels:
+    team: web
+    tier: edge
+    shortlink.dev/cluster: links
+    app.kubernetes.io/component: node
+    app.kubernetes.io/name: shortlink
+    app.kubernetes.io/instance: links
+    app.kubernetes.io/managed-by: shortlink-operator
+  annotations:
+    owner: web
+    shortlink.dev/declared-metadata: '{"annotations":{"owner":"web"},"labels":{"team":"web"}}'
+    example.com/dns: go.example.com
+  ownerReferences:
+    - apiVersion: shortlink.dev/v1alpha1
+      kind: ShortLinkCluster
+      name: links
+      uid: 6f1f0f5e-0000-4000-8000-000000000001
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  type: LoadBalancer
+  selector:
+    shortlink.dev/cluster: links
+    app.kubernetes.io/component: node
+  ports:
+    - name: redirect
+      port: 80
+      targetPort: redirect
+      protocol: TCP
+    - name: offloaded
+      port: 443
+      targetPort: redirect
+      protocol: TCP
+  loadBalancerClass: example.com/lb
+  loadBalancerSourceRanges:
+    - 10.0.0.0/8
+  externalTrafficPolicy: Local
+  ipFamilyPolicy: PreferDualStack
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: links-api
+  namespace: default
+  labels:
+    team: web
+    tier: inner
+    shortlink.dev/cluster: links
+    app.kubernetes.io/component: node
+    app.kubernetes.io/name: shortlink
+    app.kubernetes.io/instance: links
+    app.kubernetes.io/managed-by: shortlink-operator
+  annotations:
+    owner: web
+    shortlink.dev/declared-metadata: '{"annotations":{"owner":"web"},"labels":{"team":"web"}}'
+    example.com/internal: 'true'
+  ownerReferences:
+    - apiVersion: shortlink.dev/v1alpha1
+      kind: ShortLinkCluster
+      name: links
+      uid: 6f1f0f5e-0000-4000-8000-000000000001
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  type: LoadBalancer
+  selector:
+    shortlink.dev/cluster: links
+    app.kubernetes.io/component: node
+    shortlink.dev/serves-api: 'true'
+  ports:
+    - name: https
+      port: 443
+      targetPort: tls-api
+      protocol: TCP
+      appProtocol: https
+    - name: tls-grpc
+      port: 8086
+      targetPort: tls-grpc
+      protocol: TCP
+    - name: tls-live
+      port: 8087
+      targetPort: tls-live
+      protocol: TCP
+    - name: tls-resp
+      port: 6380
+      targetPort: tls-resp
+      protocol: TCP
+    - name: http
+      port: 80
+      targetPort: api
+      protocol: TCP
+    - name: grpc
+      port: 8082
+      targetPort: grpc
+      protocol: TCP
+      appProtocol: kubernetes.io/h2c
+  loadBalancerClass: example.com/lb
+  loadBalancerSourceRanges:
+    - 10.0.0.0/8
+    - fd00::/8
+  externalTrafficPolicy: Cluster
+  ipFamilyPolicy: RequireDualStack
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -133,6 +333,7 @@ spec:
         app.kubernetes.io/name: shortlink
         app.kubernetes.io/instance: links
         app.kubernetes.io/managed-by: shortlink-operator
+        shortlink.dev/serves-api: 'true'
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
@@ -140,7 +341,7 @@ spec:
         shortlink.dev/declared-metadata: '{"annotations":{"owner":"web"},"labels":{}}'
         example.com/owner: links
         shortlink.dev/object-store: s3://bucket/prefix
-        shortlink.dev/pod-hash: c472471de16935b6
+        shortlink.dev/pod-hash: 5025055a7277b547
     spec:
       securityContext:
         runAsNonRoot: true
@@ -225,7 +426,7 @@ spec:
             - name: SHORTLINK_BALANCING_MERGE_AFTER_MS
               value: '259200000'
             - name: SHORTLINK_REDIRECT_STATUS_WITH_QUERY
-              value: 'true'
+              value: 'false'
             - name: SHORTLINK_REDIRECT_NOINDEX
               value: 'false'
             - name: SHORTLINK_REDIRECT_CORS_ORIGIN
@@ -337,11 +538,11 @@ spec:
             - name: SHORTLINK_CLICKS_QUEUE_BYTES
               value: '16777216'
             - name: SHORTLINK_EVENTS_KEEP_DAYS
-              value: '90'
+              value: '365'
             - name: SHORTLINK_LINKS_PUBLIC_URL
               value: https://go.example.com
             - name: SHORTLINK_LINKS_REJECT_OWN_PATH
-              value: 'true'
+              value: 'false'
             - name: SHORTLINK_LINKS_UNAMBIGUOUS_CODES
               value: 'true'
             - name: SHORTLINK_LINKS_HISTORY_DAYS
@@ -380,6 +581,8 @@ spec:
               value: 0.0.0.0:8086
             - name: SHORTLINK_LIVE_TLS_ADDRESS
               value: 0.0.0.0:8087
+            - name: SHORTLINK_TLS_PEER_ALLOWED_NAMES
+              value: '*.links-nodes.default.svc,*.eu.example.com,*.us.example.com'
             - name: SHORTLINK_TLS_API_CERT_FILE
               value: /etc/shortlink/tls/tls.crt
             - name: SHORTLINK_TLS_API_KEY_FILE
@@ -392,6 +595,8 @@ spec:
               value: $(POD_NAME).links-nodes.default.svc:8085
             - name: SHORTLINK_GRPC_ADVERTISE
               value: $(POD_NAME).links-nodes.default.svc:8086
+            - name: SHORTLINK_NODE_DECLARED_FILE
+              value: /etc/shortlink/pod/declared
           resources:
             requests:
               cpu: 1
@@ -526,7 +731,7 @@ spec:
                   name: links-config
                   optional: true
                   items:
-                    - key: node-c472471de16935b6.yaml
+                    - key: node-5025055a7277b547.yaml
                       path: node.yaml
         - name: pod
           downwardAPI:
@@ -538,6 +743,9 @@ spec:
               - path: fenced
                 fieldRef:
                   fieldPath: metadata.annotations['shortlink.dev/fenced']
+              - path: declared
+                fieldRef:
+                  fieldPath: metadata.annotations['shortlink.dev/declared-settings']
         - name: tokens
           secret:
             secretName: links-tokens

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The objects that the operator of release 0.10.0 builds for its minimal fixture. Do not edit.
+# The objects that the operator of release 0.11.0 builds for its minimal fixture. Do not edit.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -58,7 +58,7 @@ data:
     ops.address: "0.0.0.0:9090"
     peer.address: "0.0.0.0:8083"
     redirect.address: "0.0.0.0:8080"
-    shutdown.lameDuckMs: 2000
+    shutdown.lameDuckMs: 10000
     shutdown.timeoutMs: 20000
     tls.peer.caFile: "/etc/shortlink/tls/ca.crt"
     tls.peer.certFile: "/etc/shortlink/tls/tls.crt"
@@ -327,11 +327,12 @@ spec:
         app.kubernetes.io/name: shortlink
         app.kubernetes.io/instance: links
         app.kubernetes.io/managed-by: shortlink-operator
+        shortlink.dev/serves-api: 'true'
       annotations:
         argocd.argoproj.io/compare-options: IgnoreExtraneous
         argocd.argoproj.io/sync-options: Prune=false
         shortlink.dev/object-store: s3://bucket/prefix
-        shortlink.dev/pod-hash: 364489fca225f2ef
+        shortlink.dev/pod-hash: 98ea71e5ad559ee9
     spec:
       securityContext:
         runAsNonRoot: true
@@ -371,6 +372,12 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: SHORTLINK_REDIRECT_STATUS_WITH_QUERY
+              value: 'true'
+            - name: SHORTLINK_EVENTS_KEEP_DAYS
+              value: '90'
+            - name: SHORTLINK_LINKS_REJECT_OWN_PATH
+              value: 'true'
             - name: SHORTLINK_LIVE_ADDRESS
               value: 0.0.0.0:8084
             - name: SHORTLINK_API_TLS_ADDRESS
@@ -379,10 +386,14 @@ spec:
               value: 0.0.0.0:8086
             - name: SHORTLINK_LIVE_TLS_ADDRESS
               value: 0.0.0.0:8087
+            - name: SHORTLINK_TLS_PEER_ALLOWED_NAMES
+              value: '*.links-nodes.default.svc'
             - name: SHORTLINK_TLS_API_CERT_FILE
               value: /etc/shortlink/tls/tls.crt
             - name: SHORTLINK_TLS_API_KEY_FILE
               value: /etc/shortlink/tls/tls.key
+            - name: SHORTLINK_NODE_DECLARED_FILE
+              value: /etc/shortlink/pod/declared
           resources:
             requests:
               cpu: 250m
@@ -435,7 +446,7 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
-          image: shortlink/node:0.10.0
+          image: shortlink/node:0.11.0
           imagePullPolicy: Never
           command:
             - shortlink
@@ -477,7 +488,7 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       restartPolicy: Always
-      terminationGracePeriodSeconds: 27
+      terminationGracePeriodSeconds: 35
       volumes:
         - name: config
           projected:
@@ -489,7 +500,7 @@ spec:
                   name: links-config
                   optional: true
                   items:
-                    - key: node-364489fca225f2ef.yaml
+                    - key: node-98ea71e5ad559ee9.yaml
                       path: node.yaml
         - name: pod
           downwardAPI:
@@ -501,6 +512,9 @@ spec:
               - path: fenced
                 fieldRef:
                   fieldPath: metadata.annotations['shortlink.dev/fenced']
+              - path: declared
+                fieldRef:
+                  fieldPath: metadata.annotations['shortlink.dev/declared-settings']
         - name: tokens
           secret:
             secretName: links-admin-token
