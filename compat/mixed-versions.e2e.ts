@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import { readdirSync, statSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
+import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
+import { makePair } from '@shortlink/common/testing/certificates.ts';
 import { expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
-import { follow } from '../e2e/harness/links-api.ts';
 import type { LinksTarget } from '../e2e/harness/links-api.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
@@ -46,9 +48,9 @@ const set = [
 ];
 
 /** The last release that does not support the minimum feature level. */
-const outdatedRelease = '0.9.0';
+const outdatedRelease = '0.10.0';
 const upgradePaths =
-  'either upgrade all nodes to release 0.10 first, or stop all nodes and start them with this release';
+  'either upgrade all nodes to release 0.11 first, or stop all nodes and start them with this release';
 
 interface Scene {
   readonly cluster: TestCluster;
@@ -80,36 +82,42 @@ it(
 );
 
 it(
-  'a node whose peer port is open stops at the upgrade, and can be rolled back with the opt-out that it names',
+  'members with certificates of a company CA can be upgraded and rolled back, and a new node must be listed',
   { timeout },
   async (context) => {
     const { program: released } = await releasedBuild(lastRelease, context.skip);
-    await using cluster = await TestCluster.start({ nodes: 2, shards: 1, program: released });
-    const [node, other] = [cluster.node(0), cluster.node(1)];
-    const open = { SHORTLINK_PEER_ADDRESS: `0.0.0.0:${node.peerPort}` };
-    const files = (): readonly string[] => {
-      const store = join(node.folder, 'store');
-      return readdirSync(store).map((name) => `${name} ${statSync(join(store, name)).mtimeMs}`);
+    const directory = mkdtempSync(join(tmpdir(), 'shortlink-ca-'));
+    context.onTestFinished(() => rmSync(directory, { recursive: true }));
+    const { cert, key } = makePair(directory, 'company');
+    const tlsFor = (host: string): Record<string, string> => {
+      const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 86_400_000 };
+      const issued = nodePki.issue({ certificate: cert.toString(), key: key.toString() }, host, [host], validity);
+      const file = join(directory, `${host}.pem`);
+      writeFileSync(file, issued.certificate + issued.key);
+      const ca = join(directory, 'company.pem');
+      return { SHORTLINK_TLS_PEER_CA_FILE: ca, SHORTLINK_TLS_PEER_CERT_FILE: file, SHORTLINK_TLS_PEER_KEY_FILE: file };
     };
-    await node.terminate();
-    const before = files();
-
-    node.program = shortlink;
-    node.start(open);
-    expect(await node.exitCode()).toBe(2);
-    expect(files()).toEqual(before);
-    const [, optOut] = /environment variable (\w+)=true/.exec(node.log) ?? [];
-
-    for (const [code, program] of Object.entries({ upgraded: shortlink, 'rolled-back': released })) {
-      node.program = program;
-      node.start({ ...open, [defined(optOut, 'the opt-out')]: 'true' });
-      await cluster.ready();
-      await connect({ nodes: [other.api], timeoutMs: retryMs }).api.createLink({
-        body: { code, url: 'https://example.com/' },
-      });
-      expect(await follow(node, code)).toMatchObject({ location: 'https://example.com/' });
+    const env = tlsFor('127.0.0.1');
+    await using cluster = await TestCluster.start({ nodes: 2, shards: 1, program: released, env });
+    const members = [...cluster.nodes];
+    const restart = async (node: TestNode, program: string, more = {}): Promise<void> => {
       await node.terminate();
-    }
+      node.program = program;
+      node.start(more);
+      await cluster.ready(members);
+      // Both members are needed for a quorum.
+      const { api } = connect({ nodes: [node.api], timeoutMs: retryMs });
+      await api.createLink({ body: { url: 'https://example.com/' } });
+    };
+    for (const program of [shortlink, released, shortlink]) await restart(cluster.node(0), program);
+    await restart(cluster.node(1), shortlink);
+
+    const joining = await cluster.addNode();
+    joining.start({ ...tlsFor('localhost'), SHORTLINK_PEER_ADVERTISE: `localhost:${joining.peerPort}` });
+    await expect.poll(() => joining.log, { timeout: retryMs }).toContain('tls.peer.allowedNames');
+    expect((await clusterOf(cluster.node(0))).nodes).toHaveLength(2);
+    for (const node of members) await restart(node, shortlink, { SHORTLINK_TLS_PEER_ALLOWED_NAMES: 'localhost' });
+    await cluster.ready();
   },
 );
 

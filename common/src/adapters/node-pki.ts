@@ -54,7 +54,7 @@ export const nodePki: Pki = {
   newAuthority(name, validity) {
     const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
     const id = keyIdOf(pair.publicKey);
-    // The suffix distinguishes successive CAs of the same cluster.
+    // The suffix distinguishes successive CAs of the same cluster. Nodes also recognize a generated CA by it.
     const subject = nameOf(`${name} ${hex(id).slice(0, 8)}`);
     const extensions = [
       extension(id_ce_basicConstraints, new BasicConstraints({ cA: true, pathLenConstraint: 0 }), true),

@@ -33,8 +33,9 @@ export const tlsOptions = {
     maxItems: 64,
     unit: 'name',
     help:
-      'If set, a peer’s certificate must have one of these DNS names, or be valid for the address of a member. A ' +
-      'leading * matches one label. Set this if the CA also signs other certificates.',
+      'The DNS names or IP addresses of the nodes that may join. A leading * matches one label. Members, and the nodes in ' +
+      'cluster.initialNodes and cluster.join, need no entry. If the list is empty, only nodes whose CA was created by ' +
+      'shortlink certificate issue may join.',
   },
   'tls.api.certFile': {
     field: undefined,

@@ -55,10 +55,10 @@ export interface GrpcPeersOptions {
   readonly listen: string;
   /** The certificates for mutual TLS with every peer. Undefined for plaintext. */
   readonly tls?: PeerCertificates | undefined;
-  /** If not empty, a caller's certificate must have one of these DNS names, or be valid for a member. A leading `*` matches one label. */
+  /** The names in the certificates of callers that need not be members. See `peer-names.ts`. */
   readonly allowedNames?: readonly string[] | undefined;
   /** The members that this node knows of before it has a cluster map. */
-  readonly joinAddresses?: readonly string[] | undefined;
+  readonly configuredAddresses?: readonly string[] | undefined;
   /** The combined rate limit for all snapshots that this node sends. */
   readonly snapshotBytesPerSecond: number;
   /** The number of snapshots that may arrive at once; 8 by default. */
@@ -103,11 +103,11 @@ class GrpcTransport implements Peers {
 
   constructor(options: GrpcPeersOptions) {
     this.#options = options;
-    const { self, timers, observer, clock, handler, allowedNames = [] } = options;
-    const members = (): readonly string[] => [...this.#addresses.values(), ...(options.joinAddresses ?? [])];
-    const nameCheck = allowedNames.length === 0 ? [] : [requireNames(allowedNames, members)];
+    const { self, timers, observer, clock, handler, tls, allowedNames = [] } = options;
+    const members = (): readonly string[] => [...this.#addresses.values(), ...(options.configuredAddresses ?? [])];
+    const nameCheck = tls === undefined ? [] : [requireNames(tls, allowedNames, members)];
     this.#server = new Server({ ...serverOptions, interceptors: [limitFirstMessage(options.memory), ...nameCheck] });
-    this.#channels = new Channels(options.tls);
+    this.#channels = new Channels(tls);
     this.#links = new LinkTable(handler, observer);
     this.#formationClient = new FormationClient(this.#channels, timers);
     this.#snapshots = new SnapshotSender({

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
+import type { KeyedCertificate } from '@shortlink/common/admin/pki.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
+import { hasOpenssl, makePair } from '@shortlink/common/testing/certificates.ts';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { frameOf, RecordingHandler } from '../../ports/testing/peers-contract.ts';
 import { PeerCertificates } from './peer-certificates.ts';
@@ -37,7 +42,7 @@ describe('with tls.peer.allowedNames', () => {
   beforeEach(() => void (fixture = new GrpcFixture()));
   afterEach(async () => fixture.dispose());
 
-  async function connectAs(name: string, joinAddresses: readonly string[] = []) {
+  async function connectAs(name: string, configuredAddresses: readonly string[] = []) {
     const member = { clusterId: 'c', handler: new RecordingHandler() };
     const a = await fixture.addNode({ ...member, nodeId: 'node-a', tls: tlsFor(name) });
     const b = await fixture.addNode({
@@ -45,7 +50,7 @@ describe('with tls.peer.allowedNames', () => {
       nodeId: 'node-b',
       tls: tlsFor('*.links-nodes.web.svc'),
       allowedNames,
-      joinAddresses,
+      configuredAddresses,
     });
     a.peers.setPeers(new Map([['node-b', b.address]]));
     return { a, b };
@@ -86,6 +91,60 @@ describe('with tls.peer.allowedNames', () => {
       expect(b.peers.isConnected('node-a')).toBe(false);
     },
   );
+});
+
+describe.skipIf(!hasOpenssl())('with a CA that also signs other certificates', () => {
+  const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 86_400_000 };
+  const generated = nodePki.newAuthority('shortlink CA', validity);
+  let company: KeyedCertificate;
+  let fixture: GrpcFixture;
+  beforeAll(() => {
+    const directory = mkdtempSync(join(tmpdir(), 'shortlink-ca-'));
+    // A name that only resembles that of a generated CA must not count.
+    const { cert, key } = makePair(directory, 'shortlink CA 0123abcd');
+    rmSync(directory, { recursive: true });
+    company = { certificate: cert.toString(), key: key.toString() };
+  });
+  beforeEach(() => void (fixture = new GrpcFixture()));
+  afterEach(async () => fixture.dispose());
+
+  /** Every node trusts both CAs, as during a rotation. */
+  function tlsFor(host: string, authority: KeyedCertificate): PeerCertificates {
+    const { certificate, key } = nodePki.issue(authority, 'node', [host], validity);
+    const ca = Buffer.from(generated.certificate + company.certificate);
+    return new PeerCertificates({ ca, cert: Buffer.from(certificate), key: Buffer.from(key) });
+  }
+
+  async function callAs(host: string, allowedNames: readonly string[] = [], authority = company): Promise<string> {
+    const member = { clusterId: 'c', handler: new RecordingHandler() };
+    const a = await fixture.addNode({ ...member, nodeId: 'node-a', tls: tlsFor(host, authority) });
+    const tls = tlsFor('127.0.0.1', company);
+    const configuredAddresses = ['founder.localhost:8083'];
+    const b = await fixture.addNode({ ...member, nodeId: 'node-b', tls, allowedNames, configuredAddresses });
+    // A node dials only the members with a higher ID.
+    const members = ['one.links.localhost:8083', '127.0.0.2:8083', '[::1]:8083'];
+    b.peers.setPeers(new Map(members.map((address, i) => [`node-${i}`, address])));
+    return fromUtf8(await a.peers.call(b.address, utf8('who'), 10_000));
+  }
+
+  it.each(['one.links.localhost', '*.links.localhost', '127.0.0.2', '::1', 'founder.localhost'])(
+    'accepts the certificate of the member %s, with or without a list',
+    async (host) => {
+      expect(await callAs(host)).toBe('response to who');
+      expect(await callAs(host, ['new.localhost'])).toBe('response to who');
+    },
+  );
+
+  it.each(['shop.localhost', 'two.links.localhost', '127.0.0.3'])('accepts %s only if it is listed', async (host) => {
+    await expect(callAs(host)).rejects.toThrow('tls.peer.allowedNames');
+    await expect(callAs(host, ['new.localhost', '127.0.0.4'])).rejects.toThrow('tls.peer.allowedNames');
+    expect(await callAs(host, [host])).toBe('response to who');
+  });
+
+  it('accepts any certificate of a generated CA, unless there is a list', async () => {
+    expect(await callAs('two.links.localhost', [], generated)).toBe('response to who');
+    await expect(callAs('two.links.localhost', ['new.localhost'], generated)).rejects.toThrow('tls.peer.allowedNames');
+  });
 });
 
 describe('mutual TLS between nodes', () => {

@@ -17,6 +17,7 @@ import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { openTokenKey } from '../../adapters/system/token-key.ts';
 import { peerConnections } from '../../config/component-limits.ts';
 import { memorySizes } from '../../config/memory-budget.ts';
+import { initialNodes } from '../../config/normalize.ts';
 import { levelOf } from '../../core/cluster/cluster-map.ts';
 import { regionOfNode } from '../../core/cluster/regions.ts';
 import { serveEngine } from '../../engine/client/engine-server.ts';
@@ -147,6 +148,7 @@ function peerHandler(open: OpenParts): PeerHandler {
 }
 
 function newTransport(nodeId: string, open: OpenParts, observer: PeersObserver, random: SystemRandom): GrpcPeers {
+  const founders = initialNodes(config).filter(({ name }) => name !== config.node.name);
   return createGrpcPeers({
     self: {
       nodeId,
@@ -156,7 +158,7 @@ function newTransport(nodeId: string, open: OpenParts, observer: PeersObserver, 
     listen: config.peer.address,
     tls: peerCertificates(),
     allowedNames: config.tls.peer.allowedNames,
-    joinAddresses: config.cluster.join,
+    configuredAddresses: [...founders.map(({ address }) => address), ...config.cluster.join],
     snapshotBytesPerSecond: config.snapshot.bytesPerSecond,
     maxSnapshots: Math.floor(memorySizes(config).snapshotBytes / flowControlWindowBytes),
     memory,

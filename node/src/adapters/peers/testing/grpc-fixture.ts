@@ -24,7 +24,7 @@ export interface NodeOptions {
   readonly address?: string | undefined;
   readonly tls?: PeerCertificates | undefined;
   readonly allowedNames?: readonly string[] | undefined;
-  readonly joinAddresses?: readonly string[] | undefined;
+  readonly configuredAddresses?: readonly string[] | undefined;
   readonly queueMaxBytes?: number | undefined;
   readonly snapshotBytesPerSecond?: number | undefined;
   /** A clock that the test controls; the system clock by default. */
@@ -70,7 +70,7 @@ export class GrpcFixture implements PeersFixture {
       listen: options.address ?? '127.0.0.1:0',
       tls: options.tls,
       allowedNames: options.allowedNames,
-      joinAddresses: options.joinAddresses,
+      configuredAddresses: options.configuredAddresses,
       snapshotBytesPerSecond: options.snapshotBytesPerSecond ?? 1e9,
       queueMaxBytes: options.queueMaxBytes ?? 64e6,
       handler: options.handler,
