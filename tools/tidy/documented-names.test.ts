@@ -67,9 +67,10 @@ describe('names in the docs', () => {
         ...namesIn(`docs/reference/${page}.md`, /^\| `(shortlink_\w+)`/gm),
       ]),
     );
-    expect(unknown(mentions(/\b(shortlink_(?:node|operator)_\w+?)(?:_bucket|_sum|_count)?\b(?!…)/g), metrics)).toEqual(
-      [],
-    );
+    const found = mentions(/\b(shortlink_(?:node|operator)_\w+?)(?:_bucket|_sum|_count)?\b(?!…)/g);
+    // An upgrade step names the metric that was removed.
+    const current = found.filter(({ page }) => page !== 'CHANGELOG.md');
+    expect(unknown(current, metrics)).toEqual([]);
   });
 });
 
