@@ -26,6 +26,23 @@ interface DeliberateDifference {
 
 export const deliberateDifferences: readonly DeliberateDifference[] = [
   {
+    step: 'no longer puts the links of an unknown host on the default domain',
+    results: Object.fromEntries(
+      ['bitly', 'shlink', 'dub'].map((name) => [`import ${name}.csv`, { first: { exitCode: 2, output: { created: 0 } } }]),
+    ),
+  },
+  {
+    step: 'retires the hosts even if the domain has no links',
+    histories: [
+      {
+        pattern: /^(?:removeDomain|setHosts): listDomains\(root\) retiredHosts\.length: \d+ → \d+ \(more\)$/,
+        diverges: true,
+        example: 'addDomain; removeDomain',
+      },
+      { pattern: /getDomainUsage\(.*\) retiresHosts: false → true$/, example: 'addDomain' },
+    ],
+  },
+  {
     step: 'The metric `shortlink_node_writable`',
     interfaces: ['metrics > shortlink_node_writable > was removed'],
   },

@@ -191,12 +191,12 @@ export interface Methods {
     readonly domain: string;
     readonly body: Loose<DomainRename>;
   }, options?: CallOptions) => Promise<Domain>;
-  /** Remove a domain. Its links are kept, and resolve again if it is added again. If it had links, its hosts are retired: they serve no links until they are released. Otherwise they serve the default domain. */
+  /** Remove a domain. Its links are kept, and resolve again if it is added again. Its hosts are retired: they serve no links until they are released. */
   readonly deleteDomain: (input: {
     /** A host name, or default for the domain of all other hosts. */
     readonly domain: string;
   }, options?: CallOptions) => Promise<void>;
-  /** Release a former or retired host. The host then serves the default domain, and any domain can take it. Its old short URLs can lead to other links. */
+  /** Release a former or retired host. The host then serves the default domain like any unassigned host, and any domain can take it. Its old short URLs can lead to other links. */
   readonly releaseHost: (input: {
     /** A host name. */
     readonly host: string;
@@ -2210,7 +2210,7 @@ export interface DomainSiteChanges {
 export interface DomainUsage {
   /** The number of live links in the domain. Absent if they could not be counted. */
   readonly links?: number;
-  /** Whether removing the domain would retire its hosts. */
+  /** Always true, because removing a domain retires its hosts. */
   readonly retiresHosts: boolean;
 }
 

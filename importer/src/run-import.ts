@@ -16,7 +16,7 @@ import type { LinkRow } from './rows/link-rows.ts';
 import { sendWithFallback } from './rows/path-fallback.ts';
 import { messageOf } from './rows/result-message.ts';
 import { behaviorOf, RowSources } from './rows/row-sources.ts';
-import { UnknownHosts } from './rows/unknown-hosts.ts';
+import { rejectUnknownHosts } from './rows/unknown-hosts.ts';
 
 export type RowStatus = ImportResult['status'];
 
@@ -43,15 +43,13 @@ export interface ImportOptions {
   readonly keepAliases?: boolean | undefined;
   /** Rows without a code use an existing link with the same destination and options. */
   readonly reuse?: boolean | undefined;
-  /** Takes all links whose host is missing or not configured. */
+  /** Takes all links whose host is missing or not configured. Without it, the latter are invalid. */
   readonly domain?: string | undefined;
   /** The creator ID for rows that name none, instead of the caller's. */
   readonly owner?: string | undefined;
   /** The host names that a dry run treats as configured domains. */
   readonly plannedDomains?: readonly string[] | undefined;
   readonly readOptions?: ReadOptions | undefined;
-  /** Reads the rows from the start, to compare their hosts. Without it, only `domain` takes an unknown host. */
-  readonly reread?: (() => AsyncIterable<readonly LinkRow[]>) | undefined;
   /** The host of the default domain, in case the node does not know it. */
   readonly defaultHost?: string | undefined;
   readonly wording: Wording;
@@ -120,11 +118,11 @@ export async function runImport(
 ): Promise<ImportSummary> {
   const { onConflict, dryRun, reuse, onBatch, onLink, signal } = options;
   const domains = await domainsOf(api, options);
-  const unknownHosts = new UnknownHosts(domains, (row) => inDomain(row, domains), options);
+  const rejectedHosts = new Set<string>();
   const summary: ImportSummary = {
     counts: { ...noCounts },
     hosts: new Map(),
-    rejectedHosts: unknownHosts.rejected,
+    rejectedHosts,
     partlyApplied: 0,
     changes: new Map(),
     unowned: 0,
@@ -160,12 +158,12 @@ export async function runImport(
     }
     await onBatch(reports, summary);
   };
-  await sendAll(rows, summary, async (batch) =>
-    send(
-      (await unknownHosts.place(batch)).filter((row) => !aliases.hold(row)),
-      true,
-    ),
-  );
+  await sendAll(rows, summary, async (batch) => {
+    const placed = batch.map((row) => inDomain(row, domains));
+    const checked = options.domain === undefined ? rejectUnknownHosts(placed, rejectedHosts) : placed;
+    const ready = checked.filter((row) => !aliases.hold(row));
+    return send(ready, true);
+  });
   if (!summary.isStopped)
     await sendAll(aliases.resolved(linkFinder(api, planned, signal)), summary, async (batch) => send(batch, false));
   return summary;

@@ -60,7 +60,7 @@ const outputs: readonly Generated[] = [
   booleanOptionsFile(),
   linkAttributesFile(),
   offensiveWordsFile(root),
-  ...['ab-tests', 'domains', 'link-aliases', 'link-status', 'short-urls', 'url-template'].map((name) =>
+  ...['ab-tests', 'domains', 'host-names', 'link-aliases', 'link-status', 'short-urls', 'url-template'].map((name) =>
     clientCopy(root, `links/${name}`),
   ),
   ...['owner-names', 'team-names', 'user-ids'].map((name) => clientCopy(root, `people/${name}`)),

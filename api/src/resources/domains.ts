@@ -121,7 +121,7 @@ export const domainOperations = {
       status: 200,
       description: 'The links that a change of the domain would affect.',
       schema: z
-        .object({ links, retiresHosts: z.boolean().describe('Whether removing the domain would retire its hosts.') })
+        .object({ links, retiresHosts: z.boolean().describe('Always true, because removing a domain retires its hosts.') })
         .meta({ id: 'DomainUsage' }),
     },
   }),
@@ -142,7 +142,7 @@ export const domainOperations = {
     method: 'DELETE',
     summary: 'Remove a domain',
     description:
-      'Its links are kept, and resolve again if it is added again. If it had links, its hosts are retired: they serve no links until they are released. Otherwise they serve the default domain.',
+      'Its links are kept, and resolve again if it is added again. Its hosts are retired: they serve no links until they are released.',
     response: {
       status: 204,
       description: 'The domain was removed, or did not exist.',
@@ -158,7 +158,7 @@ export const domainOperations = {
     tag: 'links',
     summary: 'Release a former or retired host',
     description:
-      'The host then serves the default domain, and any domain can take it. Its old short URLs can lead to other links.',
+      'The host then serves the default domain like any unassigned host, and any domain can take it. Its old short URLs can lead to other links.',
     parameters: { host: z.string().describe('A host name.') },
     response: {
       status: 200,

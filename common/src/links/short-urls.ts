@@ -2,6 +2,7 @@
 // Finds the link that a pasted short URL names, for the console, the CLI and the node. The host must be one of the
 // cluster's, because the URL of another shortener could otherwise select an unrelated link that has the same path.
 import { defaultDomain, findDomain, joinCode } from './domains.ts';
+import { hostNameOf } from './host-names.ts';
 
 type ParsedUrl = Readonly<Record<'host' | 'hostname' | 'port' | 'pathname', string>>;
 
@@ -50,7 +51,7 @@ function urlOf(text: string): ParsedUrl | undefined {
 
 function placeOf(url: ParsedUrl, hosts: ShortUrlHosts): Record<'domain' | 'path', string> | undefined {
   const { domains, retiredHosts, publicUrl, ownHosts = new Set() } = hosts;
-  const host = url.hostname.replace(/\.$/, '');
+  const host = hostNameOf(url.hostname);
   const base = urlOf(publicUrl.replace(/\/*$/, '/'));
   const isPublic =
     base?.hostname === host && ['', url.port].includes(base.port) && url.pathname.startsWith(base.pathname);

@@ -15,7 +15,6 @@ export const riskyHistories: readonly string[] = [
   'invite; banPerson by=address via=cli; deleteUser; singleSignOn',
   'singleSignOn; disable; changeProvider; singleSignOn',
   'singleSignOn verified=unknown; changeProvider; disable; singleSignOn',
-  'addDomain via=cli',
   'createLink; exportFile; deleteLink; importFile byDefault=yes; exportFile; editLink; importFile keepEdits=yes byDefault=yes',
   'addDomain; createLink domain=a.example; exportFile; createLink; removeDomain; releaseHost host=a.example; importFile',
 ];
@@ -23,6 +22,7 @@ export const riskyHistories: readonly string[] = [
 /** Every step of these histories must be accepted. */
 export const regressions: readonly string[] = [
   'importForPerson; invite',
+  'createLink; addDomain; createLink domain=a.example; removeDomain',
   'invite role=admin; keyForPerson role=admin; changeRole role=viewer; changeRole role=admin; disable; readmit',
   'singleSignOn role=admin; keyForPerson by=address role=admin; singleSignOn role=member',
   'invite; keyForPerson; createLink as=ann-held-key; joinTeam; detachKey; deleteUser',

@@ -109,7 +109,7 @@ export function showDomainWarnings({ warnings }: Api.Domain): void {
 export function wwwAdvice(host: string, listed: readonly string[]): string {
   const www = `www.${host}`;
   const lacksWww = host.includes('.') && !host.startsWith('www.') && !listed.map(hostNameOf).includes(www);
-  return lacksWww ? ` Add ${www} if it points here, or it will open another domain’s links.` : '';
+  return lacksWww ? ` Add ${www} if it points here, or it will return 404.` : '';
 }
 
 function HostField(props: { readonly value: string; readonly onChange: (text: string) => void }): VNode {

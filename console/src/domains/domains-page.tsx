@@ -162,7 +162,7 @@ interface RemoveProps extends Api.DomainUsage {
   readonly onClose: () => void;
 }
 
-function RemoveDialog({ domain, links, retiresHosts, onClose }: RemoveProps): VNode {
+function RemoveDialog({ domain, links, onClose }: RemoveProps): VNode {
   const { name } = domain;
   const action = { label: 'Remove domain', isDangerous: true, run: async () => api.deleteDomain({ domain: name }) };
   return (
@@ -174,8 +174,7 @@ function RemoveDialog({ domain, links, retiresHosts, onClose }: RemoveProps): VN
         </Notice>
       )}
       <p class="muted">
-        Its settings are deleted. Its links are kept, and work again if you add {name} again. Its hosts will{' '}
-        {retiresHosts ? 'return 404 until you release them' : 'serve the default domain'}.
+        Its settings are deleted. Its links are kept, and work again if you add {name} again. Its hosts will return 404 until you release them.
       </p>
     </Dialog>
   );

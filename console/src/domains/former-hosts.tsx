@@ -58,7 +58,7 @@ function ReleaseDialog({ id: host, domain, onClose }: HostRow & { readonly onClo
         On this host, the short URLs of {links ? plural(links, 'link') : 'its links'} can then fail or lead to other
         links.
       </Notice>
-      <p class="muted">The host will serve the default domain, and any domain can take it.</p>
+      <p class="muted">The host will serve the default domain like any unassigned host, and any domain can take it.</p>
     </Dialog>
   );
 }

@@ -204,7 +204,6 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     dryRun,
     reuse,
     domain,
-    reread: opened.links,
     owner,
     readOptions: settings,
     wording: rowWording,

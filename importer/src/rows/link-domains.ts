@@ -10,16 +10,13 @@ const hostsMax = 1000;
 export class DomainChoice {
   /** The domain of rows without a configured host. */
   readonly fallback: string;
-  /** The hosts of removed domains. */
-  readonly retiredHosts: ReadonlySet<string>;
   readonly #domains: readonly Domain[];
   readonly #defaultHost: string | undefined;
   readonly #defaultPath: string;
   readonly #byHost = new Map<string, string | undefined>();
 
   /** @throws ImportError if `fallback` is not configured */
-  constructor({ domains, defaultHost, defaultPath = '', retiredHosts = [] }: DomainList, fallback = defaultDomain) {
-    this.retiredHosts = new Set(retiredHosts.map(({ host }) => host));
+  constructor({ domains, defaultHost, defaultPath = '' }: DomainList, fallback = defaultDomain) {
     this.#domains = domains;
     this.#defaultHost = defaultHost && hostNameOf(defaultHost);
     this.#defaultPath = pathCode(defaultPath);

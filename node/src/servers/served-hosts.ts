@@ -1,19 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { hostsOf } from '@shortlink/common/links/domains.ts';
 import type { Domain } from '../core/cluster/cluster-map.ts';
 import { normalizeHost } from '../services/links/fields/link-codes.ts';
+
+export interface HostOptions {
+  readonly publicUrl: string;
+  readonly ownHosts: readonly string[];
+}
+
+/** Returns the hosts that a node's options give to the default domain. */
+export function configuredHosts({ publicUrl, ownHosts }: HostOptions): readonly string[] {
+  return [publicUrl, ...ownHosts].map(hostNameOf);
+}
 
 /**
  * The hosts for which `/domainz` lets a proxy request a certificate. The hosts of domains come from this node's copy of
  * the cluster map.
  */
 export class ServedHosts {
-  readonly #configured: readonly (string | undefined)[];
+  readonly #configured: readonly string[];
   #ofDomains: readonly string[] = [];
 
-  constructor({ publicUrl, ownHosts }: { readonly publicUrl: string; readonly ownHosts: readonly string[] }) {
-    const hosts = [URL.parse(publicUrl)?.host ?? '', ...ownHosts];
-    this.#configured = hosts.map((host) => normalizeHost(host.replace(/:\d+$/, '')));
+  constructor(options: HostOptions) {
+    this.#configured = configuredHosts(options);
   }
 
   update(domains: readonly Domain[] = [], sharedHosts: readonly string[] = []): void {

@@ -146,7 +146,7 @@ export class InProcess implements Driver {
   #newRedirectServer(): RedirectServer {
     const { clock, scrypt } = this.#dependencies;
     const domains = new DomainTable();
-    this.#mapListeners.push((map) => domains.update(map.domains, map.retiredHosts));
+    this.#mapListeners.push((map) => domains.update(map));
     const visitors = new VisitorClassifier({ countryOf: () => undefined });
     return new RedirectServer({
       resolver: newRedirectService(this.#shards, { consistency: 'linearizable', clock, timeoutMs }),

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Visits every short URL that was ever shown, and checks the guarantee about printed links.
+import { newestLevel } from '@shortlink/common/levels.ts';
+import { defaultDomain } from '@shortlink/common/links/domains.ts';
 import type { Api } from '@shortlink/client';
 import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import { root } from '../connection.ts';
@@ -33,6 +35,20 @@ export async function checkLinks(world: World, intent: Intent): Promise<void> {
   }
   for (const host of servedHosts)
     world.require(await connection.driver.hasCertificate(host), `${host} gets no certificate`);
+  // Earlier releases, which also take steps, do not keep this rule.
+  if (connection.driver.level === newestLevel) await checkWwwHosts(world);
+}
+
+/** Visitors add `www.` out of habit, which must not lead them from another domain to the default one. */
+async function checkWwwHosts(world: World): Promise<void> {
+  const { connection, links } = world;
+  const assigned = links.domains.flatMap(hostsOf);
+  for (const [printed, { link }] of links.printed) {
+    const url = new URL(printed.replace('//', '//www.'));
+    const hasNamesake = domainOf(link.code) !== defaultDomain && links.byCode.has(pathOf(link.code));
+    if (hasNamesake && !assigned.includes(url.host))
+      world.require((await connection.visit(url)).status === 404, `${url.href} opens the default domain`);
+  }
 }
 
 /** A response can only count the links that its caller may not read. */

@@ -50,21 +50,18 @@ function drop({ world }: Turn, dropped: readonly string[]): void {
 }
 
 async function addDomain(turn: Turn): Promise<void> {
-  const { world, intent } = turn;
+  const { world } = turn;
   const domain = turn.choose(
     'host',
     hosts.filter((host) => !world.links.domainNames.includes(host)),
   );
   const aliases = chooseAliases(turn);
   turn.actAsAnyone('administer');
-  const { route } = await turn.send({
+  await turn.send({
     putDomain: { domain, body: { aliases } },
     'shortlink domain add': [domain, '--alias', aliases.join()],
   });
   assign(turn, domain, [domain, ...aliases]);
-  const www = `www.${domain}`;
-  if (route !== 'putDomain' && !aliases.includes(www) && !world.links.ownHosts.has(www))
-    world.require(intent.names(www), `${www} serves the default domain without notice`);
 }
 
 async function setHosts(turn: Turn): Promise<void> {

@@ -2,6 +2,7 @@
 // Resolves a host name, and fails with ENOTFOUND only if the name does not exist. `dns.lookup` also uses that code "when
 // the lookup fails in other ways" (Node.js documentation), so such a failure is confirmed with a DNS query, whose errors
 // distinguish a negative response from a name server that is unreachable or failing.
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import type { LookupAddress } from 'node:dns';
 import dns from 'node:dns/promises';
 
@@ -15,7 +16,7 @@ export async function confirmedLookup(hostname: string): Promise<readonly Lookup
     return await dns.lookup(hostname, { all: true });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOTFOUND') throw error;
-    const [topLevel, secondLevel] = hostname.replace(/\.$/, '').split('.').toReversed();
+    const [topLevel, secondLevel] = hostNameOf(hostname).split('.').toReversed();
     if (secondLevel === undefined) throw new Error('only its own network knows a name without a dot', { cause: error });
     const resolver = new dns.Resolver(queryLimits);
     const addresses = await Promise.all(

@@ -130,7 +130,6 @@ export async function importOnce(
     ...importing,
     readOptions: importing,
     wording: cliWording,
-    reread: links,
     onBatch,
     signal,
   }).finally(() => {

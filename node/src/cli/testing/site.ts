@@ -5,7 +5,7 @@ import { systemClock } from '../../adapters/system/system-clock.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { DomainTable } from '../../servers/redirect/domain-table.ts';
 import { RedirectServer } from '../../servers/redirect/redirect-server.ts';
-import { ServedHosts } from '../../servers/served-hosts.ts';
+import { configuredHosts, ServedHosts } from '../../servers/served-hosts.ts';
 import { adminToken, servicesOver, startApi } from '../../servers/testing/api-fixture.ts';
 import { DomainService } from '../../services/links/domains/domains.ts';
 import { recordPublicHost } from '../../services/links/domains/public-url.ts';
@@ -20,12 +20,12 @@ import { linkPolicy } from '../../threads/gateway/link-policy.ts';
 import { configWith } from '../../threads/testing/config.ts';
 import { runCli } from './fake-io.ts';
 
-export async function startSite(shards: FakeShards, publicUrl: string) {
-  const config = configWith({ 'links.publicUrl': publicUrl });
-  const table = new DomainTable();
+export async function startSite(shards: FakeShards, publicUrl: string, ownHosts = '') {
+  const config = configWith({ 'links.publicUrl': publicUrl, 'links.ownHosts': ownHosts });
+  const table = new DomainTable(configuredHosts(config.links));
   const hosts = new ServedHosts(config.links);
   const listeners = [
-    (map: ClusterMap) => table.update(map.domains, map.retiredHosts),
+    (map: ClusterMap) => table.update(map),
     (map: ClusterMap) => hosts.update(map.domains, map.sharedHosts),
   ];
   const policy = linkPolicy(config, shards, (listener) => listeners.push(listener));

@@ -35,7 +35,7 @@ export type DomainCommand =
   | { readonly type: 'deleteDomain'; readonly name: string }
   | { readonly type: 'updateDomainSite'; readonly name: string; readonly changes: DomainSite }
   | { readonly type: 'renameDomain'; readonly name: string; readonly primaryHost: string }
-  /** Releases all retired hosts of a removed domain. */
+  /** Releases all retired hosts of a removed domain. It occurs only in the log entries of earlier releases. */
   | { readonly type: 'forgetDomain'; readonly name: string }
   | { readonly type: 'recordPublicHost'; readonly host: string }
   | { readonly type: 'recordSharedHost'; readonly host: string }

@@ -23,7 +23,7 @@ import type { Resolution } from '../../services/links/visit/redirect.ts';
 import { readyPath } from '../shared/ready-route.ts';
 import type { SharedReadiness } from '../shared/ready-route.ts';
 import { cardPage } from './card-page.ts';
-import { removedDomain } from './domain-table.ts';
+import { noDomain } from './domain-table.ts';
 import { openSearchPath } from './go-link-pages.ts';
 import type { GoLinks } from './go-link-pages.ts';
 import type { Page } from './page-template.ts';
@@ -116,7 +116,7 @@ export function decideVisit(visit: Visit): Decision {
   // and Google fetch the files of all domains from the same networks.
   const early = readiness(visit) ?? associationFile(visit) ?? missLimit(visit) ?? openSearch(visit);
   if (early !== undefined) return early;
-  if (domain === removedDomain) return notFound(visit);
+  if (domain === noDomain) return notFound(visit);
 
   // 2. The exact code, then its other spellings and templates, and then the preview of a link at `/CODE+`.
   const match = matchOf(visit);

@@ -11,7 +11,7 @@ it('shows the brand of a domain on its former host, also for a malformed request
   const { create, get, domains, quorum } = await startRedirects({ branding, domain: { previewPage: true, site } });
   await create('a');
   const pages = [await get('/a+', ...browser)];
-  domains.update([{ name: 'second.example', aliases: [], formerHosts: ['go'], site }]);
+  domains.update({ domains: [{ name: 'second.example', aliases: [], formerHosts: ['go'], site }] });
   pages.push(await get('/b', ...browser), await get('/100%', ...browser));
   quorum.isLost = true;
   pages.push(await get('/b', ...browser));
@@ -24,14 +24,14 @@ it('shows the brand of a domain on its former host, also for a malformed request
 it('inherits the brand of the node options unless the domain has its own name', async () => {
   const { get, domains } = await startRedirects({ branding, domain: { site: { accentColor: '#7711aa' } } });
   expect(await get('/a', ...browser)).toMatch(/#7711aa.*<img.*First.*first\.example/);
-  domains.update([{ name: 'default', aliases: [], site: { organization: 'Second' } }]);
+  domains.update({ domains: [{ name: 'default', aliases: [], site: { organization: 'Second' } }] });
   expect(await get('/a', ...browser)).not.toMatch(/#7711aa|<img|first/i);
 });
 
 it('omits a contact link to a banned host', async () => {
   const { get, domains } = await startRedirects();
   const stored = [{ name: 'default', aliases: [], site: { ...site, contactUrl: 'https://bad.example/' } }];
-  domains.update(servedDomains({ domains: stored, bans: [{ kind: 'host', value: 'bad.example' }] }));
+  domains.update({ domains: servedDomains({ domains: stored, bans: [{ kind: 'host', value: 'bad.example' }] }) });
   expect(await get('/a', ...browser)).toMatch(/Second.*<\/main><\/html>/);
 });
 
@@ -82,15 +82,13 @@ it.each([
 it('serves a file only on the hosts of its domain, and treats the path as a code elsewhere', async () => {
   const { create, visit, domains } = await startRedirects();
   await create(android.slice(1));
-  domains.update([{ name: 'a', aliases: ['b'], primaryHost: 'c', formerHosts: ['d'], site }]);
+  domains.update({ domains: [{ name: 'a', aliases: ['b'], primaryHost: 'c', formerHosts: ['d'], site }] });
   for (const host of 'abcd') expect(await visit(`http://${host}${android}`)).toBe('200');
   expect(await visit(android)).toBe(`301 https://example.org${android}`);
-  domains.update(
-    [
+  domains.update({ domains: [
       { name: 'default', aliases: [], site },
       { name: 'a', aliases: [] },
     ],
-    [{ host: 'b', domain: 'b' }],
-  );
+    retiredHosts: [{ host: 'b', domain: 'b' }] });
   for (const host of 'ab') expect(await visit(`http://${host}${android}`)).toBe('404');
 });

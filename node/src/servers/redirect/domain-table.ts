@@ -1,22 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the domain of a request by its host.
 import { defaultDomain, hostsOf } from '@shortlink/common/links/domains.ts';
-import type { Domain, RetiredHost } from '../../core/cluster/cluster-map.ts';
+import type { ClusterMap, Domain } from '../../core/cluster/cluster-map.ts';
 
-/** The domain of all retired hosts, which has no links. */
-export const removedDomain: Domain = { name: '', aliases: [] };
+/** The domain of the hosts that serve no links. */
+export const noDomain: Domain = { name: '', aliases: [] };
 
 export class DomainTable {
+  readonly #configuredHosts: readonly string[];
   #byHost: ReadonlyMap<string, Domain> = new Map();
   #default: Domain | undefined;
 
-  update(domains: readonly Domain[] = [], retiredHosts: readonly RetiredHost[] = []): void {
+  /** @param configuredHosts the hosts that the node's options give to the default domain */
+  constructor(configuredHosts: readonly string[] = []) {
+    this.#configuredHosts = configuredHosts;
+  }
+
+  update({
+    domains = [],
+    retiredHosts = [],
+    sharedHosts = [],
+  }: Pick<ClusterMap, 'domains' | 'retiredHosts' | 'sharedHosts'>): void {
     const others = domains.filter(({ name }) => name !== defaultDomain);
-    this.#byHost = new Map([
+    const assigned = [
       ...others.flatMap((domain) => hostsOf(domain).map((host) => [host, domain] as const)),
-      ...retiredHosts.map(({ host }) => [host, removedDomain] as const),
-    ]);
+      ...retiredHosts.map(({ host }) => [host, noDomain] as const),
+    ];
     this.#default = domains.find(({ name }) => name === defaultDomain);
+    const inUse = new Set([...domains.flatMap(hostsOf), ...sharedHosts, ...this.#configuredHosts]);
+    // Visitors add `www.` out of habit, and would then open the default domain's link with the same code.
+    const unassigned = assigned.map(([host]) => `www.${host}`).filter((host) => !inUse.has(host));
+    this.#byHost = new Map([...unassigned.map((host) => [host, noDomain] as const), ...assigned]);
   }
 
   /**

@@ -3,6 +3,7 @@
 // point its own domain at 127.0.0.1 and then call the node as a same-origin page. The page's requests still carry the
 // malicious domain in the Host header, which the node checks. IP addresses and localhost cannot be rebound, so they are
 // always allowed.
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
 import { ServiceError } from '@shortlink/common/errors.ts';
@@ -24,7 +25,7 @@ let safeHost: string | undefined;
 export function checkHost(policy: HostPolicy, { host, origin = '' }: IncomingHttpHeaders): void {
   if (policy.strictHostCheck === false || host === undefined || isListedOrigin(policy.origins ?? [], origin)) return;
   if (host === safeHost) return;
-  const name = hostnameOf(host);
+  const name = URL.canParse(`http://${host}`) ? hostNameOf(host) : '';
   const cannotRebind = isIP(name.replace(/^\[|\]$/g, '')) !== 0 || /(?:^|\.)localhost$/.test(name);
   if (cannotRebind) safeHost = host;
   if (cannotRebind || isListed(policy, name)) return;
@@ -47,10 +48,5 @@ export function checkOrigin(policy: HostPolicy, headers: IncomingHttpHeaders): v
 }
 
 function isListed({ allowedHosts = [] }: HostPolicy, name: string | undefined): boolean {
-  return allowedHosts.some((allowed) => hostnameOf(allowed) === name);
-}
-
-/** Normalizes case, Unicode and a trailing dot, and drops the port. */
-function hostnameOf(host: string): string {
-  return URL.parse(`http://${host}`)?.hostname.replace(/\.$/, '') ?? '';
+  return allowedHosts.some((allowed) => hostNameOf(allowed) === name);
 }

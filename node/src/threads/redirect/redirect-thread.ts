@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs a thread that serves redirects and does nothing else.
+import { configuredHosts } from '../../servers/served-hosts.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
@@ -171,8 +172,8 @@ root.run(async () => {
   root.reportMetrics(reportIntervalMs, poll);
   let isCounting = false;
   engine.onMap((map) => (isCounting = countsClicks(config.clicks.enabled, map)));
-  const domains = new DomainTable();
-  engine.onMap((map) => domains.update(servedDomains(map), retiredHostsOf(map)));
+  const domains = new DomainTable(configuredHosts(config.links));
+  engine.onMap((map) => domains.update({ ...map, domains: servedDomains(map), retiredHosts: retiredHostsOf(map) }));
   const onDropped = reportDrops('redirect', root);
   const memory = newRequestMemory(config, metrics, onDropped);
   const server = new RedirectServer({

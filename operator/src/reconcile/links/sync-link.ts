@@ -2,6 +2,7 @@
 // Makes one link match its ShortLink resource. The resource owns the link if the link's creator is
 // `k8s:NAMESPACE/NAME`, and never changes any other link. Every write is conditional on the revision that was read, so
 // it cannot affect a link that has been transferred in the meantime.
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { joinCode } from '@shortlink/common/links/domains.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
@@ -97,15 +98,10 @@ function codeGone({ cluster, resource }: Sync, cause: string): LinkOutcome {
   return { reason: 'CodeGone', message: `${cause}; use another code, or restore the link: ${command}` };
 }
 
-/** Nodes accept a domain's name in any case, in Unicode and as a URL. */
-function hostOf(name: string): string | undefined {
-  return URL.parse(`http://${name.trim().replace(/^https?:\/\//i, '')}`)?.hostname.replace(/\.$/, '');
-}
-
 /** Suggests a transfer only if no other resource manages the link. Names in other namespaces are not disclosed. */
 function conflict({ resource, cluster, findResource }: Sync, { code, creatorId }: StoredLink): LinkOutcome {
   const owner = creatorId.startsWith(creatorPrefix) ? findResource(creatorId.slice(creatorPrefix.length)) : undefined;
-  if (owner?.spec.code === resource.spec.code && hostOf(owner.spec.domain) === hostOf(resource.spec.domain)) {
+  if (owner?.spec.code === resource.spec.code && hostNameOf(owner.spec.domain) === hostNameOf(resource.spec.domain)) {
     const { namespace, name } = owner.metadata;
     const other =
       namespace === resource.metadata.namespace ? `the ShortLink ${name}` : 'a ShortLink in another namespace';

@@ -63,6 +63,6 @@ test.each([
   using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-import-'));
   const sheet = join(directory.path, 'sheet.csv');
   writeFileSync(sheet, `${headings},target\n${cells},https://example.com/\n`);
-  await runCli(['import', sheet], { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: apiToken });
+  await runCli(['import', sheet, '--domain=default'], { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: apiToken });
   expect((await api.request('GET', '/api/v1/links:export')).body).toMatchObject({ links: [{ code }] });
 });

@@ -54,9 +54,9 @@ test.each(['csv', 'ndjson'])('an edited %s export applies, except to links that 
 test('an update that takes only the total of an edited link fails too', async () => {
   const { run, importText } = await startWith();
   const file = (clicks: number): string => `Bitlink,Long URL,Engagements\nbit.ly/a,${url},${clicks}\n`;
-  await importText(file(1));
+  await importText(file(1), '--domain=default');
   await run(`link update a --url ${url}new`);
-  expect(await importText(file(2), update)).toMatchObject({ exitCode: 4, out: containing('1 updated') });
+  expect(await importText(file(2), update, '--domain=default')).toMatchObject({ exitCode: 4, out: containing('1 updated') });
 });
 
 test('the rules of a web server update the links of their earlier import', async () => {
@@ -222,15 +222,26 @@ test.each(['disabled', 'banned', 'has_password', 'confirm_visit', 'forward_query
 
 test('the custom link of a Bitly row gets its clicks, also from a code that had them', async () => {
   const { importText, total } = await startWith();
-  await importText(`Bitlink,Long URL,Engagements\nbit.ly/3abc,${url},1500`);
-  await importText(`Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,bit.ly/launch,${url},1520`, update);
+  await importText(`Bitlink,Long URL,Engagements\nbit.ly/3abc,${url},1500`, '--domain=default');
+  await importText(`Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,bit.ly/launch,${url},1520`, update, '--domain=default');
   expect([await total('3abc'), await total('launch')]).toEqual([0, 1520]);
 });
 
 test('a custom link without a host is on the host of its row', async () => {
   const { importText, get } = await startWith();
-  expect((await importText(`Bitlink,Custom Link,Long URL\nbit.ly/3abc,launch,${url}`)).exitCode).toBe(0);
+  expect((await importText(`Bitlink,Custom Link,Long URL\nbit.ly/3abc,launch,${url}`, '--domain=default')).exitCode).toBe(0);
   expect(await Promise.all(['3abc', 'launch'].map(get))).toMatchObject([{ status: 200 }, { status: 200 }]);
+});
+
+test('the hosts of separate imports do not share the default domain unasked', async () => {
+  const { importText, get } = await startWith();
+  const file = (host: string): string => `short url,url\n${host}/menu,${url}${host}`;
+  for (const host of ['a.example', 'b.example']) {
+    expect(await importText(file(host))).toMatchObject({ exitCode: 2, out: containing('--domain default') });
+    expect((await get('menu')).status).toBe(404);
+  }
+  expect((await importText(file('b.example'), '--domain=default')).exitCode).toBe(0);
+  expect(await get('menu')).toMatchObject({ body: { url: `${url}b.example` } });
 });
 
 test('a row with a rejected host creates none of its codes, so that its total is counted once', async () => {

@@ -90,7 +90,7 @@ test("a row follows its renamed domain, and does not change the default domain's
 test('a corrected import names the trial links that it leaves on the default domain', async () => {
   const { report } = await startWith('own');
   const file = `short url,url\nbrand.example/a,${url}\nbrand.example/own,${url}`;
-  await report(file);
+  await report(file, '--domain=default');
   expect(await report(moved(file), update, '--add-domain=brand.example')).toMatchObject({
     created: 2,
     rows: [{ code: 'a@brand.example', leftBehind: 'a' }],

@@ -65,7 +65,8 @@ test('a dry run names the owner and the missing domains, and flags choose both',
   const { importText, request, cli, get } = await start(adminToken);
   await request('PUT', '/api/v1/teams/sales', { token: adminToken, body: {} });
   const text = `short url,url\nold.example/a,${url}`;
-  expect((await importText(text, '--dry-run')).err).toMatch(/belong to anonymous[^]*--add-domain old\.example/);
+  expect((await importText(text, '--dry-run')).err).toContain('--add-domain old.example');
+  expect((await importText(text, '--dry-run', '--domain=default')).err).toContain('belong to anonymous');
   const flags = ['--owner=Sales', '--add-domain=Old.example'];
   expect(await importText(text, ...flags, '--dry-run')).toMatchObject({
     out: 'dry run, nothing was changed: 1 created',

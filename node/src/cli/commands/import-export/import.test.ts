@@ -10,6 +10,7 @@ const noDatabase = {
     'rules with countries never match until an administrator sets redirect.countryFile, or redirect.countryHeader and redirect.trustedProxies',
 };
 
+const merge = '--domain=default';
 const csv = `short url,url,title,tags,notes,created,expires,clicks,password
 old.test/tea,https://example.com/tea,=1+1,a|b,"'-x\ny",2020-01-02,2040-01-01,7,
 old.test/zoo,https://example.com/zoo,,,,,,,secret
@@ -21,10 +22,10 @@ old.test/tea,https://example.com/other,,,,,,,`;
 test('imports the valid rows, reports the other rows, and is idempotent', async () => {
   const { importText, report, get, request, exported } = await start();
   const counts = { created: 4, invalid: 1, conflict: 1 };
-  expect(await report(csv, '--dry-run')).toMatchObject(counts);
+  expect(await report(csv, merge, '--dry-run')).toMatchObject(counts);
   expect(await exported('ndjson')).toBe('');
 
-  const { exitCode, out } = await importText(csv);
+  const { exitCode, out } = await importText(csv, merge);
   expect(exitCode).toBe(2);
   expect(out).toMatch(
     /line 3: created zoo: the password is unknown[^]*line 6: invalid bad: the URL has the scheme[^]*line 7: conflict tea/,
@@ -39,7 +40,7 @@ test('imports the valid rows, reports the other rows, and is idempotent', async 
   expect((await get('zoo')).body).toMatchObject({ disabled: true });
 
   const before = await exported('ndjson');
-  expect(await report(csv)).toMatchObject({ ...counts, created: 0, exists: 4 });
+  expect(await report(csv, merge)).toMatchObject({ ...counts, created: 0, exists: 4 });
   expect(await exported('ndjson')).toBe(before);
   expect((await request('GET', '/api/v1/clicks?code=tea')).body).toMatchObject({ total: 7 });
   const ranking = (await request('GET', '/api/v1/links:search?sort=clicks')).body as { links: unknown[] };
@@ -66,7 +67,7 @@ test.each(['ndjson', 'csv'])(
   'links are unchanged after they are exported as %s and imported into another cluster',
   async (format) => {
     const [source, target] = [await start(), await start()];
-    await source.importText(csv);
+    await source.importText(csv, merge);
     const text = await source.exported(format);
     expect(await target.report(text)).toMatchObject({ created: 4, invalid: 0 });
     expect(await target.exported('ndjson')).toBe(await source.exported('ndjson'));
@@ -75,7 +76,7 @@ test.each(['ndjson', 'csv'])(
 
 test('CSV exports escape formulas, and Shlink CSV exports omit links that the format cannot represent', async () => {
   const { importText, exported } = await start();
-  await importText(csv);
+  await importText(csv, merge);
   await importText('code,url\n-dash,https://example.com/');
   expect(await exported('csv')).toContain(",'=1+1,");
   expect((await exported('shlink-csv')).split('\r\n')).toEqual([
@@ -228,7 +229,7 @@ test('each row is imported into the domain of its short URL, even if another row
   const { request, report, get } = await start();
   await request('PUT', '/api/v1/domains/a.example', { token: adminToken, body: { aliases: ['www.a.example'] } });
   const text = `short url,url,rules\nWWW.a.example/caf%C3%A9,${url}a,\nb.example/bad,${url},[1]\nb.example/café,${url}b,`;
-  expect(await report(text)).toMatchObject({
+  expect(await report(text, merge)).toMatchObject({
     created: 2,
     rows: [{ line: 3, status: 'invalid' }],
     notices: [expect.stringContaining('b.example is not a configured domain')],
@@ -338,8 +339,8 @@ test('prints notices, and suggests --columns or --ignore if a column is ambiguou
   );
   expect((await get('menu')).body).toMatchObject({ forwardQuery: true });
   const dub = `Short link,Destination URL,Access\nhttps://dub.test/deck,${url},staff`;
-  expect((await importText(dub)).out).toMatch(/pass --ignore "Access"[^]*note: Dub's CSV omits passwords/);
-  expect((await importText(dub, '--ignore', 'access', '--no-forward-query')).exitCode).toBe(0);
+  expect((await importText(dub, merge)).out).toMatch(/pass --ignore "Access"[^]*note: Dub's CSV omits passwords/);
+  expect((await importText(dub, merge, '--ignore', 'access', '--no-forward-query')).exitCode).toBe(0);
   expect((await get('deck')).body).not.toHaveProperty('forwardQuery');
 });
 

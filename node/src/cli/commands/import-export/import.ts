@@ -72,7 +72,7 @@ export const importCommand = command({
     domain: {
       kind: 'string',
       unit: 'HOST',
-      help: 'Domain for links whose host is missing or not configured, which may be "default". Without it, the import does not merge the links of different hosts.',
+      help: 'Domain for links whose host is missing or not configured, which may be "default". Without it, the rows of a host that is not configured are invalid.',
     },
     columns: {
       kind: 'list',

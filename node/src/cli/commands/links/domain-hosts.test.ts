@@ -63,12 +63,13 @@ test('changes say how many links they strand, and adding a domain again restores
   expect(await menus('a', 'b', 'w')).toEqual([brand, brand, undefined]);
 });
 
-test('only the hosts of a domain that never had a link are free after its removal', async () => {
+test('the hosts of a removed domain are retired, although no link of it can be found', async () => {
   const { run, menus } = await start();
-  await run('link delete menu@a.example');
-  await run('domain add b.example');
-  for (const name of ['a.example', 'b.example']) await run(`domain remove ${name}`);
-  expect(await menus('a', 'b')).toEqual([undefined, plain]);
+  await run('domain add b.example --alias m.example');
+  await run('domain remove b.example');
+  expect(await menus('b', 'm', 'www.b')).toEqual([undefined, undefined, undefined]);
+  await run('domain release b.example');
+  expect(await menus('b', 'm', 'www.b')).toEqual([plain, undefined, plain]);
 });
 
 test('a public URL is captured until its host is released', async () => {
@@ -128,14 +129,14 @@ test('the settings in a response with warnings can be sent back', async () => {
   expect((await put(settings)).status).toBe(200);
 });
 
-test('a dropped host is retired, unless its links keep working or never existed', async () => {
+test('a dropped host is retired, unless its links keep working', async () => {
   const { run, menus } = await start();
   await run('domain add b.example --alias www.b.example');
   await run('domain update default --alias www.go.example');
   expect((await run('domain update a.example --alias m.a.example')).err).toMatch(/1 link .* retired/);
-  expect((await run('domain update b.example --alias=')).err).toBe('');
+  expect((await run('domain update b.example --alias=')).err).toMatch(/any links .* retired/);
   expect((await run('domain update default --alias=')).err).toContain('which this change released');
-  expect(await menus('www.a', 'm.a', 'www.b', 'www.go')).toEqual([undefined, brand, plain, plain]);
+  expect(await menus('www.a', 'm.a', 'www.b', 'www.go')).toEqual([undefined, brand, undefined, plain]);
   await run('domain update a.example --alias www.a.example');
   await run('domain release m.a.example');
   expect((await run('domain add www.go.example')).exitCode).toBe(0);
@@ -186,11 +187,29 @@ test.each(['add', 'update a.example --alias', 'rename default'])(
   },
 );
 
-test('a new host comes with advice about its www host', async () => {
-  const { run } = await start();
-  expect((await run('domain add b.example --alias m.example')).err).toContain('--alias m.example,www.b.example');
-  expect((await run('domain add c.example --alias www.c.example')).err).not.toContain('www.');
+test('the www host of each host of an added domain serves no links until it is assigned', async () => {
+  const { run, menus } = await start();
+  await run('domain update a.example --alias www.a.example,m.example');
+  await run('domain rename a.example b.example');
+  expect(await menus('www.a', 'www.b', 'www.m', 'WWW.M')).toEqual([brand, undefined, undefined, undefined]);
+  expect(await menus('www.go', 'www.other', 'shop.b')).toEqual([plain, plain, plain]);
+  expect((await run('link get https://www.b.example/menu')).exitCode).not.toBe(0);
+  expect((await run('export --format nginx --domain www.b.example')).err).toContain('no domain "www.b.example"');
+  await run('domain update default --alias www.b.example');
+  expect(await menus('www.b')).toEqual([plain]);
 });
+
+test.each(['', ':8443', '/s'])(
+  'a www host serves the default domain if it is in links.ownHosts, or is or was the public URL with the suffix %j',
+  async (suffix) => {
+    const { run, menus, shards } = await start({ publicUrl: `https://www.b.example${suffix}` });
+    for (const host of ['b', 'c']) await run(`domain add ${host}.example`);
+    expect(await menus('www.b', 'www.c')).toEqual([plain, undefined]);
+    const { visit, close } = await startSite(shards, 'https://new.example', 'WWW.c.example:8443');
+    onTestFinished(async () => void (await close()));
+    expect(await visit(['https://www.b.example/menu', 'https://www.c.example/menu'])).toEqual([plain, plain]);
+  },
+);
 
 test.each(['https://go.example', 'https://go.example/s'])(
   'links and domains can use the host of the earlier public URL %s',

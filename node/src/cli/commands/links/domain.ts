@@ -3,9 +3,8 @@
 import type { Domain, Methods } from '@shortlink/client/api.gen.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { defaultDomain, domainLimits, hostsOf, restrictionsMax } from '@shortlink/common/links/domains.ts';
+import { defaultDomain, domainLimits, restrictionsMax } from '@shortlink/common/links/domains.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
@@ -75,7 +74,7 @@ export const domainAdd = command({
   path: ['domain', 'add'],
   summary: 'Add a domain with its own codes',
   details: [
-    'Links of the default domain no longer resolve on its hosts.',
+    'Links of the default domain no longer resolve on its hosts. `www.HOST` returns 404 unless --alias lists it.',
     'To move existing links to a new host, use `shortlink domain rename` instead.',
   ],
   args: [hostArgument],
@@ -96,7 +95,6 @@ export const domainAdd = command({
       `${name} now serves only links created with --domain ${name}; links of the default domain no longer resolve on this host${links ? ` (${counted(links, 'link')})` : ''}`,
     );
     printWarnings(io, domain);
-    await mentionWwwHost(client, io, domain);
   },
 });
 
@@ -134,7 +132,6 @@ export const domainRename = command({
     const shown = domain.primaryHost ?? (domain.name === defaultDomain ? 'links.publicUrl' : domain.name);
     io.err(`short URLs now use ${shown}; existing ones keep working for as long as their hosts point to the cluster`);
     printWarnings(io, domain);
-    await mentionWwwHost(client, io, domain);
   },
 });
 
@@ -154,7 +151,7 @@ export const domainRemove = command({
   path: ['domain', 'remove'],
   summary: 'Remove a domain; its links are kept',
   details: [
-    'Its links resolve again if the domain is added again. If it had links, its hosts return 404 until they are released.',
+    'Its links resolve again if the domain is added again. Its hosts return 404 until they are released.',
   ],
   args: [hostArgument],
   flags: clientFlags,
@@ -166,12 +163,10 @@ export const domainRemove = command({
     printResult(io, flags.output, { name, links }, () => `removed domain ${name}`);
     const { retiredHosts = [] } = await client.listDomains();
     const retired = retiredHosts.filter(({ domain }) => domain === name);
-    if (links !== 0) {
-      const effect = retired.length === 0 ? ', and its hosts now serve the default domain' : '';
+    if (links !== 0)
       io.err(
-        `shortlink: warning: ${linksText(links)} of ${name} stopped resolving${effect}; to serve them again, run: shortlink domain add ${shellWord(name)}`,
+        `shortlink: warning: ${linksText(links)} of ${name} stopped resolving; to serve them again, run: shortlink domain add ${shellWord(name)}`,
       );
-    }
     for (const { host } of retired) io.err(retiredNotice(host, name));
   },
 });
@@ -179,7 +174,7 @@ export const domainRemove = command({
 export const domainRelease = command({
   path: ['domain', 'release'],
   summary: 'Let a former, shared or retired host serve other links',
-  details: ['The host then serves the default domain, and any domain can take it.'],
+  details: ['The host then serves the default domain like any unassigned host, and any domain can take it.'],
   args: [hostArgument],
   flags: clientFlags,
   run: async ({ flags, args, io }) => {
@@ -193,17 +188,6 @@ export const domainRelease = command({
       );
   },
 });
-
-/** Visitors add `www.` out of habit, and would then open the default domain's link with the same code. */
-async function mentionWwwHost(client: Methods, io: Io, { name, primaryHost = name, aliases }: Domain): Promise<void> {
-  if (name === defaultDomain || primaryHost.startsWith('www.')) return;
-  const host = `www.${primaryHost}`;
-  const { domains, retiredHosts = [] } = await client.listDomains();
-  if (domains.flatMap(hostsOf).includes(host) || retiredHosts.some((one) => one.host === host)) return;
-  io.err(
-    `${host} serves the default domain; if it points to the cluster, run: shortlink domain update ${shellWord(name)} --alias ${shellWord([...aliases, host].join(','))}`,
-  );
-}
 
 /** Returns undefined if the links cannot be counted. */
 async function countLinks(client: Methods, domain: string): Promise<number | undefined> {

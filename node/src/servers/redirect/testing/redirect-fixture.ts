@@ -62,7 +62,7 @@ export async function startRedirects(settings: Settings = {}) {
   const stale = new StaleLinks({ afterMs: 3000, maxMs: 60_000, clock, timers: systemTimers });
   const visitors = new VisitorClassifier({ countryOf: () => undefined });
   const domains = new DomainTable();
-  domains.update([{ name: 'default', aliases: [], ...settings.domain }]);
+  domains.update({ domains: [{ name: 'default', aliases: [], ...settings.domain }] });
   const counted: string[] = [];
   const countedUrls: string[] = [];
   const ruleUrls: (string | undefined)[] = [];

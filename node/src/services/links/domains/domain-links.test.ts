@@ -5,7 +5,7 @@ import { fakeServices } from '../../../servers/testing/api-fixture.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { fakeDependencies } from '../../testing/fake-shards.ts';
 import { memorySearch } from '../../testing/memory-search.ts';
-import { usageOf } from './domain-links.ts';
+import { countDomainLinks } from './domain-links.ts';
 
 const call = { deadlineMs: Infinity };
 const url = 'https://example.org/';
@@ -26,8 +26,8 @@ test('a large cluster is counted only with a complete search index', { tags: ['s
   for (let i = 0; i < 27; i++) await links.createBatch(batch, call);
   const dependencies = fakeDependencies(shards);
   for (const search of [undefined, memorySearch(dependencies, 100)])
-    expect(await usageOf({ ...dependencies, search }, 'b.example', call)).toEqual({ isUnused: false });
+    expect(await countDomainLinks({ ...dependencies, search }, 'b.example', call)).toBeUndefined();
   const indexed = { ...dependencies, search: memorySearch(dependencies, 100_000) };
-  expect(await usageOf(indexed, 'a.example', call)).toEqual({ links: 1, isUnused: false });
-  expect(await usageOf(indexed, 'b.example', call)).toEqual({ links: 0, isUnused: true });
+  expect(await countDomainLinks(indexed, 'a.example', call)).toBe(1);
+  expect(await countDomainLinks(indexed, 'b.example', call)).toBe(0);
 });

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out which links a change of a domain affects. A domain's links are spread over all shards, so a small
-// cluster is scanned, which also finds the tombstones that the search index has dropped. A large one is searched.
+// cluster is scanned, and a large one is searched.
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
-import { linkStatuses, liveStatuses } from '@shortlink/common/links/link-status.ts';
+import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { ReadResultOf, RemovedCode } from '../../../core/statemachine/reads/base/reads.ts';
 import { shortened } from '../../../ports/deadline.ts';
@@ -20,35 +20,30 @@ export interface DomainDependencies extends ServiceDependencies {
   readonly search?: Pick<SearchService, 'links'> | undefined;
 }
 
-export interface DomainUsage {
-  /** The number of links that are neither deleted nor expired. Undefined if they could not be counted. */
-  readonly links: number | undefined;
-  /** True only if the domain is known to have no links, not even deleted or expired ones. */
-  readonly isUnused: boolean;
-}
-
 type LinkRange = ReadResultOf<'linkRange'>;
 
 const scanMaxCodes = 25_000;
-const unknown: DomainUsage = { links: undefined, isUnused: false };
 
-/** Uses at most half of the remaining time, and reports a failure as unknown usage, so that it cannot fail a change. */
-export async function usageOf(
+/**
+ * Counts the links of a domain that are neither deleted nor expired. It uses at most half of the remaining time, and
+ * returns undefined after a failure, so that it cannot fail a change.
+ */
+export async function countDomainLinks(
   { shards, search, clock }: DomainDependencies,
   domain: string,
   given: CallOptions,
-): Promise<DomainUsage> {
+): Promise<number | undefined> {
   const options = shortened(clock, { deadlineMs: given.deadlineMs }, { share: 0.5 });
   try {
     const scanned = await retryMoved(async () => count(shards, domain, options));
-    return scanned ?? (search ? await query(search, domain, options) : unknown);
+    return scanned ?? (search && (await query(search, domain, options)));
   } catch (error) {
-    if (error instanceof ServiceError) return unknown;
+    if (error instanceof ServiceError) return undefined;
     throw error;
   }
 }
 
-/** Finds the links that redirect to one of these hosts. Like `usageOf`, it cannot fail a change. */
+/** Finds the links that redirect to one of these hosts. Like `countDomainLinks`, it cannot fail a change. */
 export async function linksPointingTo(
   { shards, search, clock }: DomainDependencies,
   hosts: readonly string[],
@@ -76,16 +71,14 @@ export async function linksPointingTo(
 }
 
 /** Returns undefined if the cluster has too many codes. */
-async function count(shards: Shards, domain: string, options: CallOptions): Promise<DomainUsage | undefined> {
+async function count(shards: Shards, domain: string, options: CallOptions): Promise<number | undefined> {
   const isInDomain = ({ code }: { readonly code: string }): boolean =>
     (splitCode(code).domain ?? defaultDomain) === domain;
   let links = 0;
-  let hasRemoved = false;
   const add = (range: LinkRange): void => {
     links += range.links.filter(isInDomain).length;
-    hasRemoved ||= range.removed.some(isInDomain);
   };
-  return (await scan(shards, add, options)) ? { links, isUnused: links === 0 && !hasRemoved } : undefined;
+  return (await scan(shards, add, options)) ? links : undefined;
 }
 
 /** Returns false if it stopped early, because the cluster has too many codes. */
@@ -106,10 +99,8 @@ async function scan(shards: Shards, onRange: (range: LinkRange) => void, options
   return true;
 }
 
-async function query(search: Pick<SearchService, 'links'>, domain: string, options: CallOptions): Promise<DomainUsage> {
+async function query(search: Pick<SearchService, 'links'>, domain: string, options: CallOptions): Promise<number | undefined> {
   const counting = { domain, isDomainName: true, includeTotal: true, limit: 1 };
   const { total = Infinity, complete } = await search.links(counting, options);
-  if (!complete || total >= limits.searchMaxTotal) return unknown;
-  const all = await search.links({ ...counting, statuses: linkStatuses }, options);
-  return { links: total, isUnused: all.complete && all.total === 0 };
+  return complete && total < limits.searchMaxTotal ? total : undefined;
 }

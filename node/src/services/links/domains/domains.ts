@@ -16,9 +16,9 @@ import { normalizeHost } from '../fields/link-codes.ts';
 import { checkHost } from '../fields/link-domains.ts';
 import { loopWarnings } from '../fields/own-path.ts';
 import { checkDomain, checkNotOwnHosts, checkPrimaryHost, placeholderWarnings } from './check-domain.ts';
-import { usageOf } from './domain-links.ts';
-import type { DomainDependencies, DomainUsage } from './domain-links.ts';
-import { destinationWarnings, hostWarnings, retiredBy } from './host-changes.ts';
+import { countDomainLinks } from './domain-links.ts';
+import type { DomainDependencies } from './domain-links.ts';
+import { destinationWarnings, hostWarnings } from './host-changes.ts';
 import type { HostChange } from './host-changes.ts';
 import { captorOf, ownerOf, publicHostOf, recordedHostOf } from './public-url.ts';
 import type { DomainMap } from './public-url.ts';
@@ -68,14 +68,10 @@ export class DomainService {
   }
 
   /** Also counts the links of a removed domain. */
-  async usage(
-    given: string,
-    options: CallOptions,
-  ): Promise<Pick<DomainUsage, 'links'> & { readonly retiresHosts: boolean }> {
+  async countLinks(given: string, options: CallOptions): Promise<number | undefined> {
     const host = checkHost(given, 'domain');
     const map = await readMap(this.#shards, options);
-    const { links, isUnused } = await usageOf(this.#dependencies, ownerOf(host, map) ?? host, options);
-    return { links, retiresHosts: !isUnused };
+    return countDomainLinks(this.#dependencies, ownerOf(host, map) ?? host, options);
   }
 
   /** Adds a domain, or replaces its settings. An omitted primary host, restriction or switch is kept, as is the site. */
@@ -91,7 +87,7 @@ export class DomainService {
       ...placeholderWarnings(given),
       ...loopWarnings(this.#destinations, [after.rootUrl, after.notFoundUrl]),
       ...(findDomain(before.domains, domain.name) === undefined ? retirementWarnings(map, after) : []),
-      ...(await this.#settleHosts({ name: domain.name, before, after: map }, options)),
+      ...(await this.#hostWarnings({ name: domain.name, before, after: map }, options)),
     ];
     return warnings.length === 0 ? after : { ...after, warnings };
   }
@@ -121,7 +117,7 @@ export class DomainService {
     const before = await this.list(options);
     await this.#change({ type: 'renameDomain', name, primaryHost }, options);
     const domain = await this.find(name, options);
-    const warnings = await this.#settleHosts({ name, before, after: await this.list(options) }, options);
+    const warnings = await this.#hostWarnings({ name, before, after: await this.list(options) }, options);
     return warnings.length === 0 ? domain : { ...domain, warnings };
   }
 
@@ -151,11 +147,9 @@ export class DomainService {
     if (name === defaultDomain)
       throw new ServiceError('invalid', 'the default domain cannot be removed', { field: 'domain' });
     this.#checkUnmanaged({ name, managed: findDomain(domains, name)?.managed }, options);
-    // The hosts are retired before the links are counted, so that a failure or a concurrent create leaves them retired.
+    // The hosts are retired even without links, because a count does not find every link that was ever printed.
     await this.#change({ type: 'deleteDomain', name }, options);
-    const { links, isUnused } = await usageOf(this.#dependencies, name, options);
-    if (isUnused) await this.#change({ type: 'forgetDomain', name }, options);
-    return links;
+    return countDomainLinks(this.#dependencies, name, options);
   }
 
   /** Lets a former, retired or shared host serve other links. */
@@ -169,7 +163,7 @@ export class DomainService {
     if (domain === defaultDomain && host === inUse)
       throw new ServiceError('conflict', `${host} is the host of links.publicUrl; change that option first`);
     await this.#change({ type: 'releaseHost', host }, options);
-    return { host, domain, links: (await usageOf(this.#dependencies, domain, options)).links };
+    return { host, domain, links: await countDomainLinks(this.#dependencies, domain, options) };
   }
 
   /** Makes these the managed domains. Other domains keep their settings, and become unmanaged. */
@@ -192,7 +186,7 @@ export class DomainService {
     });
     const after = written.length === 0 ? before : await readMap(this.#shards, options);
     const warnings = await Promise.all(
-      written.map(async (name) => this.#settleHosts({ name, before, after }, options)),
+      written.map(async (name) => this.#hostWarnings({ name, before, after }, options)),
     );
     return { rejected, warnings: [...warnings.flat(), ...fileWarnings] };
   }
@@ -233,11 +227,7 @@ export class DomainService {
     return isPublic && captorOf(this.#publicUrl, currentMap(this.#shards)) === undefined ? name : host;
   }
 
-  /** Releases the dropped hosts of a domain that never had a link, as its removal does. Returns warnings. */
-  async #settleHosts(change: HostChange, options: WriteOptions): Promise<readonly string[]> {
-    const retired = retiredBy(change);
-    if (retired.length > 0 && (await usageOf(this.#dependencies, change.name, options)).isUnused)
-      await this.#change({ type: 'forgetDomain', name: change.name }, options);
+  async #hostWarnings(change: HostChange, options: WriteOptions): Promise<readonly string[]> {
     return hostWarnings(this.#dependencies, change, publicHostOf(this.#publicUrl), options);
   }
 

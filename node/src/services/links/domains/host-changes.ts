@@ -4,7 +4,7 @@ import { defaultDomain, hostsOf } from '@shortlink/common/links/domains.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { codeList } from '../../shared/code-list.ts';
-import { linksPointingTo, usageOf } from './domain-links.ts';
+import { countDomainLinks, linksPointingTo } from './domain-links.ts';
 import type { DomainDependencies } from './domain-links.ts';
 import { ownerOf } from './public-url.ts';
 import type { DomainMap } from './public-url.ts';
@@ -23,7 +23,7 @@ interface Effect {
 }
 
 /** Returns the hosts that the change retired. */
-export function retiredBy({ name, before, after }: HostChange): readonly string[] {
+function retiredBy({ name, before, after }: HostChange): readonly string[] {
   return hostsIn(before, name).filter((host) => after.retiredHosts?.some((one) => one.host === host));
 }
 
@@ -36,8 +36,9 @@ export async function hostWarnings(
   const { name, before, after } = change;
   const gained = hostsIn(after, name).filter((host) => !hostsIn(before, name).includes(host));
   const describe = async ({ domain, text }: Effect): Promise<readonly string[]> => {
-    const { links, isUnused } = await usageOf(dependencies, domain, options);
-    return isUnused ? [] : [`${links ? counted(links, 'link') : 'all links'} of the domain ${domain} ${text}`];
+    // Deleted, expired and purged links are not counted, but their URLs may have been printed.
+    const links = await countDomainLinks(dependencies, domain, options);
+    return [`${links ? counted(links, 'link') : 'any links'} of the domain ${domain} ${text}`];
   };
   const effects = [...lossEffects(change, publicHost), ...gainEffects(change, gained, publicHost)];
   const warnings = await Promise.all([...effects.map(describe), destinationWarnings(dependencies, gained, options)]);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates and normalizes destination URLs (`links.schemes`, `links.ownHosts` and the host lists).
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -110,7 +111,7 @@ export function encodeSpaces(url: string): string {
 /** `go.example.com.` is the same host as `go.example.com`. */
 function isOwnHost(url: URL, { ownHosts, domainHosts }: DestinationPolicy): boolean {
   if (ownHosts.size === 0 && (domainHosts?.size ?? 0) === 0) return false;
-  const hostname = url.hostname.replace(/\.$/, '');
+  const hostname = hostNameOf(url.hostname);
   if (domainHosts?.has(hostname) === true) return true;
   const port = url.port === '' ? defaultPort(url.protocol) : url.port;
   return ownHosts.has(hostname) || (port !== undefined && ownHosts.has(`${hostname}:${port}`));
@@ -121,9 +122,9 @@ function defaultPort(protocol: string): string | undefined {
   return protocol === 'https:' ? '443' : undefined;
 }
 
-/** Normalizes configured hosts to match parsed URLs: lower case, Punycode and no trailing dot. */
+/** Normalizes configured hosts, and keeps their ports. */
 export function ownHostSet(hosts: readonly string[]): ReadonlySet<string> {
-  return new Set(hosts.map(canonicalHost));
+  return new Set(hosts.map((host) => hostNameOf(host) + (/:\d+$/.exec(host)?.[0] ?? '')));
 }
 
 /**
@@ -132,13 +133,6 @@ export function ownHostSet(hosts: readonly string[]): ReadonlySet<string> {
  */
 export function publicHosts(publicUrl: string): readonly string[] {
   return /^https?:\/\/([^/]+)\/*$/.exec(publicUrl)?.slice(1) ?? [];
-}
-
-function canonicalHost(text: string): string {
-  const port = /:(\d+)$/.exec(text)?.[1];
-  const name = port === undefined ? text : text.slice(0, -port.length - 1);
-  const hostname = (URL.parse(`http://${name}/`)?.hostname ?? name.toLowerCase()).replace(/\.$/, '');
-  return port === undefined ? hostname : `${hostname}:${port}`;
 }
 
 function rejected(reason: string): Destination {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Matches the host of a URL against `links.allowedDestinations` and `links.blockedDestinations`. Patterns and hosts are
 // compared in canonical form, so that no other spelling of a host escapes a list.
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 
 interface HostPatterns {
   /** If not empty, a host must match one of these. */
@@ -35,7 +36,7 @@ export class HostLists implements HostPatterns {
    */
   rejection(hostname: string): string | undefined {
     if (hostname === '' || this.#allowed.size + this.#blocked.size + this.#banned.size === 0) return undefined;
-    const host = canonicalHost(hostname);
+    const host = hostNameOf(hostname);
     if (matches(this.#banned, host)) return `${host}, which an administrator has banned`;
     if (matches(this.#blocked, host)) return `${host}, which is blocked by links.blockedDestinations`;
     if (this.#allowed.size === 0 || matches(this.#allowed, host)) return undefined;
@@ -50,12 +51,5 @@ function matches(patterns: ReadonlySet<string>, host: string): boolean {
 }
 
 export function canonicalPattern(pattern: string): string {
-  return pattern.startsWith('*.') ? `*.${canonicalHost(pattern.slice(2))}` : canonicalHost(pattern);
-}
-
-/** The URL parser normalizes hosts only for web schemes, and keeps trailing dots and IPv4-mapped addresses. */
-function canonicalHost(text: string): string {
-  const host = (URL.parse(`http://${text}/`)?.hostname ?? text.toLowerCase()).replace(/(?<!\.)\.+$/, '');
-  const groups = /^\[::ffff:([\da-f]+):([\da-f]+)\]$/.exec(host)?.slice(1);
-  return groups ? canonicalHost(`0x${groups.map((group) => group.padStart(4, '0')).join('')}`) : host;
+  return pattern.startsWith('*.') ? `*.${hostNameOf(pattern.slice(2))}` : hostNameOf(pattern);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Normalizes the codes in requests, and decides which codes new links may have.
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -22,14 +23,12 @@ export function isCodePath(path: string): boolean {
   return isBasicCode(path) || (isLinkCode(path) && !nonPathCharacter.test(path));
 }
 
-/**
- * Normalizes a host name to lower case and Punycode. `text` may also be written as a URL. Returns undefined if `text`
- * is not a valid host name.
- */
+/** Like `hostNameOf`, but returns undefined unless a domain can have the host, which excludes a port and a path. */
 export function normalizeHost(text: string): string | undefined {
   const [, name] = /^(?:https?:\/\/)?([^\s/\\:@?#]{1,1024})\/?$/i.exec(text.trim()) ?? [];
-  const host = name && URL.parse(`http://${name}`)?.hostname.replace(/\.$/, '');
-  return host !== undefined && isHostName(host) ? host : undefined;
+  if (name === undefined || !URL.canParse(`http://${name}`)) return undefined;
+  const host = hostNameOf(name);
+  return isHostName(host) ? host : undefined;
 }
 
 /** Returns the stored form of a code, without validating it. */

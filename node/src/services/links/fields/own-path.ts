@@ -2,6 +2,7 @@
 // Recognizes destinations under a public URL with a path, such as https://example.org/go. They are short URLs and can
 // form a redirect loop, whereas the rest of that host is an ordinary website. A former host of the default
 // domain can be either, depending on its DNS record.
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 
 export interface OwnPath {
   /** The host and the path, such as `example.org/go/`. */
@@ -38,7 +39,7 @@ export function loopWarnings(
     warnings.push(`a destination under ${ownPath.prefix} is itself a short URL, and can form a redirect loop`);
   for (const host of formerHosts ?? []) {
     // Stored URLs are normalized, so the substring test saves parsing almost all of them.
-    if (urls.some((url) => url.includes(host) && URL.parse(url)?.hostname.replace(/\.$/, '') === host))
+    if (urls.some((url) => url.includes(host) && hostNameOf(URL.parse(url)?.hostname ?? '') === host))
       warnings.push(
         `${host} is a former host of this service; if its DNS record still points here, the destination is a short URL, and can form a redirect loop`,
       );
@@ -49,5 +50,5 @@ export function loopWarnings(
 /** Proxies redirect HTTP to HTTPS, and may decode the path and merge its slashes before they choose a route. */
 function routeOf({ hostname, port, pathname }: URL): string {
   const path = `${pathname}/`.replaceAll(/%[2-7][\da-f]/gi, (escape) => decodeURIComponent(escape));
-  return `${hostname.replace(/\.$/, '')}${port && `:${port}`}${path.replaceAll(/\/+/g, '/')}`;
+  return `${hostNameOf(hostname)}${port && `:${port}`}${path.replaceAll(/\/+/g, '/')}`;
 }
