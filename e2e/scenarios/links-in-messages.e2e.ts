@@ -69,9 +69,10 @@ test(
     ]);
 
     const visits = [1, 2].map((days) => ({ at: new Date(Date.now() - days * dayMs).toISOString(), count: 3 }));
+    await api.updateLink({ code: codeOf(8), body: { externalId: '+15555550100' } });
     await api.importClicks({ body: { code: codeOf(8), visits } });
     const query = `sqlite3 warehouse.db 'SELECT externalId, kind, sum(count) FROM clicks GROUP BY 1, 2'`;
-    expect(await shell(load + load + query)).toBe('appointment-8|click|3');
+    expect(await shell(load + load + query)).toBe('+15555550100|click|3');
 
     await api.deleteLink({ code: codeOf(507) });
     await api.updateLink({ code: codeOf(1007), body: { expiresAt: new Date(Date.now() + 1000).toISOString() } });

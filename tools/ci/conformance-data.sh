@@ -47,6 +47,8 @@ cp "$matomo"/fixtures/*.yml "$matomo/Parser/Client/fixtures/browser.yml" "$matom
   "$target/visitors/device-detector"
 cp "$work/monperrus/crawler-user-agents/crawler-user-agents.json" \
   "$work/snowplow-referer-parser/referer-parser/resources/referers.yml" "$target/visitors"
+# tools/gen/card-fetchers.ts copies a part of this list into the product.
+cp "$work/monperrus/crawler-user-agents/LICENSE" "$target/visitors/crawler-user-agents.LICENSE"
 
 wpt=https://raw.githubusercontent.com/web-platform-tests/wpt/59cc826298cd6214ebc24314aa601364210132c6
 download curl --fail --silent --show-error --create-dirs --output "$target/urls/wpt-urltestdata.json" \

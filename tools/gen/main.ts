@@ -6,6 +6,7 @@ import { apiClientFiles } from './api-client.ts';
 import { generateProto, orphanFiles, staleFiles, writeFiles } from './base/generated.ts';
 import type { Generated } from './base/generated.ts';
 import { booleanOptionsFile } from './boolean-options.ts';
+import { cardFetchersFile } from './card-fetchers.ts';
 import { chartCrds } from './chart-crd.ts';
 import { chartReadme } from './chart-readme.ts';
 import { chartRules } from './chart-rules.ts';
@@ -60,6 +61,7 @@ const outputs: readonly Generated[] = [
   booleanOptionsFile(),
   linkAttributesFile(),
   offensiveWordsFile(root),
+  cardFetchersFile(root),
   ...['ab-tests', 'domains', 'host-names', 'link-aliases', 'link-status', 'short-urls', 'url-template'].map((name) =>
     clientCopy(root, `links/${name}`),
   ),

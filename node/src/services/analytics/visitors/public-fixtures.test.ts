@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the error rates in docs/reference/visitors.md against public data, which is not in this repository.
+import { exclusions, fetchesCards } from './card-fetchers.ts';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
@@ -15,6 +16,12 @@ interface Fixture {
   readonly client?: { readonly type: string; readonly name: string };
   readonly os?: { readonly name?: string };
   readonly device?: { readonly type: string };
+}
+
+interface Crawler {
+  readonly pattern: string;
+  readonly tags?: readonly string[];
+  readonly instances: readonly string[];
 }
 
 type Names = Readonly<Record<string, string>>;
@@ -67,8 +74,17 @@ describe.skipIf(!existsSync(directory))('error rates (skipped without `make conf
   });
 
   it('on the list crawler-user-agents', { tags: ['slow'] }, () => {
-    const headers = (read('crawler-user-agents.json') as { instances: string[] }[]).flatMap((one) => one.instances);
+    const headers = (read('crawler-user-agents.json') as Crawler[]).flatMap((one) => one.instances);
     expect(errors(headers.map((header) => [false, classifyUserAgent(header).kind === 'person']))).toBe('62 of 2116');
+  });
+
+  it('on the fetchers that crawler-user-agents tags as previews, which get the card unless they are excluded', () => {
+    const crawlers = JSON.parse(readFileSync(join(directory, 'crawler-user-agents.json'), 'utf8')) as Crawler[];
+    const headers = crawlers
+      .filter(({ pattern, tags }) => tags?.includes('social-preview') && !exclusions.includes(pattern))
+      .flatMap(({ instances }) => instances);
+    expect(headers).not.toEqual([]);
+    expect(headers.filter((header) => !fetchesCards(header))).toEqual([]);
   });
 
   it("on Snowplow's list of referrers", { tags: ['slow'] }, () => {

@@ -3,6 +3,7 @@
 // client sends.
 import Bowser from 'bowser';
 import { isbot } from 'isbot';
+import { fetchesCards } from './card-fetchers.ts';
 import { appOf } from './sources.ts';
 
 export type Device = 'desktop' | 'mobile' | 'tablet' | 'tv';
@@ -23,16 +24,6 @@ export interface UserAgent {
  * and parsing time grows with the header's length.
  */
 export const userAgentMaxLength = 320;
-
-/**
- * Matches link preview fetchers. Some applications use the same name for their fetcher and their in-app browser. For
- * those applications, the pattern matches only the fetcher's User-Agent header.
- */
-const previewFetchers =
-  /facebookexternalhit|facebot|twitterbot|slackbot|slack-imgproxy|discordbot|telegrambot|linkedinbot|pinterestbot|redditbot|skypeuripreview|microsoftpreview|bingpreview|snap url preview|mattermost-bot|embedly|iframely|vkshare|cardyb|mastodon\/|^whatsapp\/|^viber$|^synapse|^networkingextension\//i;
-
-/** Samsung's SMS application fetches previews with the exact header of a desktop browser from 2013. */
-const samsungMessages = 'Mozilla/5.0 (X11; Ubuntu; Linux i686; rv:24.0) Gecko/20100101 Firefox/24.0';
 
 /** Word, Excel and Outlook fetch a clicked link themselves, before they open the browser. */
 const officeFetchers =
@@ -74,11 +65,6 @@ const browsers: ReadonlySet<string> = new Set(
 export const browserNames: readonly string[] = [...browsers, 'HTTP client'];
 const devices: readonly Device[] = ['desktop', 'mobile', 'tablet', 'tv'];
 const systems = ['ios', 'android', 'windows', 'macos', 'linux'];
-
-/** Whether the header is that of an app that builds a card. Office fetches a link only in order to open it. */
-export function fetchesCards(header: string): boolean {
-  return previewFetchers.test(header) || header === samsungMessages;
-}
 
 export function classifyUserAgent(header: string): UserAgent {
   const text = header.slice(0, userAgentMaxLength);
