@@ -3717,7 +3717,7 @@ export interface SearchPage {
   readonly unusedSince?: string;
   /** Confirms that parameter. */
   readonly omitNew?: boolean;
-  /** With unusedSince, why links that may be unused were omitted. complete is then false. */
+  /** With unusedSince, why links that may be unused were omitted. If only links with undated clicks were, complete stays true. */
   readonly unusedCaveat?: string;
   /** What to know about the selection, such as that an owner is an address. */
   readonly warnings?: ReadonlyArray<string>;

@@ -2,6 +2,7 @@
 // Transfers all live and expired links of one owner, and reports the others.
 // Each link moves atomically, so an interrupted run can simply be repeated.
 import type { Link, MatchingLink, Methods, TrashPage } from './api.gen.ts';
+import { isItemRejected } from './each-item.ts';
 import { hasReason } from './errors.ts';
 import { examplesMax } from './link-examples.ts';
 
@@ -11,6 +12,13 @@ export interface TransferProgress {
   readonly blocked: readonly string[];
   /** The codes that stay in the owner's trash: deleted links, and expired ones that are no longer kept. */
   readonly removed: readonly string[];
+  /** The links that the cluster rejects, for example because the new owner has their external IDs. */
+  readonly failures: readonly TransferFailure[];
+}
+
+export interface TransferFailure {
+  readonly code: string;
+  readonly problem: string;
 }
 
 export interface TransferAll {
@@ -26,11 +34,15 @@ type OwnedLink = Link & { readonly reason?: string };
 
 const concurrency = 16;
 
+export function noProgress(): { transferred: number; blocked: string[]; removed: string[]; failures: TransferFailure[] } {
+  return { transferred: 0, blocked: [], removed: [], failures: [] };
+}
+
 export async function transferLinks(
   api: Methods,
   { from, to, isGone, onProgress, onTransferred }: TransferAll,
 ): Promise<TransferProgress> {
-  const progress = { transferred: 0, blocked: [] as string[], removed: [] as string[] };
+  const progress = noProgress();
   const transfer = async ({ code, blocked, reason }: OwnedLink): Promise<void> => {
     if (reason === 'deleted') return void progress.removed.push(code);
     if (blocked === true) return void progress.blocked.push(code);
@@ -40,17 +52,16 @@ export async function transferLinks(
       progress.transferred++;
       onTransferred?.(code);
     } catch (error) {
-      if (!isGone(error)) throw error;
-      if (reason === 'expired') progress.removed.push(code);
+      if (isGone(error)) {
+        if (reason === 'expired') progress.removed.push(code);
+      } else if (isItemRejected(error)) progress.failures.push({ code, problem: error.message });
+      else throw error;
     }
   };
-  const transferPage = async (links: readonly Link[]): Promise<void> => {
-    for (let i = 0; i < links.length; i += concurrency) {
-      await Promise.all(links.slice(i, i + concurrency).map(transfer));
-      onProgress?.(progress);
-    }
-  };
-  for await (const links of pagesOf(api, from)) await transferPage(links);
+  for await (const links of batchesOf(api, from)) {
+    await Promise.all(links.map(transfer));
+    onProgress?.(progress);
+  }
   return progress;
 }
 
@@ -58,29 +69,50 @@ export interface TransferPreview extends TransferProgress {
   readonly examples: readonly MatchingLink[];
 }
 
+export interface PreviewOptions {
+  /** The new owner, if it is known. The links whose external IDs it has are failures. */
+  readonly to?: string;
+  readonly signal?: AbortSignal;
+}
+
 /** Returns what transferring the links of these owners would do. */
 export async function previewTransfer(
   api: Methods,
   owners: readonly string[],
-  signal?: AbortSignal,
+  { to, signal }: PreviewOptions,
 ): Promise<TransferPreview> {
-  const preview = { transferred: 0, blocked: [] as string[], removed: [] as string[], examples: [] as MatchingLink[] };
-  const count = ({ code, url, blocked, reason }: OwnedLink): void => {
+  const preview = { ...noProgress(), examples: [] as MatchingLink[] };
+  const count = ({ code, url, blocked, reason, externalId }: OwnedLink, isTaken = false): void => {
     if (reason === 'deleted') preview.removed.push(code);
     else if (blocked === true) preview.blocked.push(code);
+    else if (isTaken) preview.failures.push({ code, problem: `the new owner has the external ID "${externalId}"` });
     else if (++preview.transferred <= examplesMax) preview.examples.push({ code, url });
   };
   for (const owner of owners)
-    for await (const links of pagesOf(api, owner)) {
+    for await (const links of batchesOf(api, owner)) {
       signal?.throwIfAborted();
-      links.forEach(count);
+      const taken = await Promise.all(links.map(async ({ externalId }) => hasExternalId(api, to, externalId)));
+      for (const [i, link] of links.entries()) count(link, taken[i]);
     }
   return preview;
 }
 
-async function* pagesOf(api: Methods, creatorId: string): AsyncGenerator<readonly OwnedLink[]> {
+async function hasExternalId(api: Methods, creatorId?: string, externalId?: string): Promise<boolean> {
+  if (creatorId === undefined || externalId === undefined) return false;
   try {
-    yield* listedPagesOf(api, creatorId);
+    await api.findLink({ creatorId, externalId });
+    return true;
+  } catch (error) {
+    if (isItemRejected(error) || hasReason(error, 'unknownOwner')) return false;
+    throw error;
+  }
+}
+
+/** Yields as many links as are requested at once. */
+async function* batchesOf(api: Methods, creatorId: string): AsyncGenerator<readonly OwnedLink[]> {
+  try {
+    for await (const links of listedPagesOf(api, creatorId))
+      for (let i = 0; i < links.length; i += concurrency) yield links.slice(i, i + concurrency);
   } catch (error) {
     // An owner such as a deleted team is known only while it has links.
     if (!hasReason(error, 'unknownOwner')) throw error;

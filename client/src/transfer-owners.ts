@@ -2,11 +2,12 @@
 // Transfers the links of some creator IDs, such as those of one person. A shared report covers the links of one owner, so
 // it loses them unless it moves too. Repeating a transfer continues it.
 import type { Methods, SharedReport } from './api.gen.ts';
-import { hasStatus, ifPermitted } from './errors.ts';
+import { isItemRejected } from './each-item.ts';
+import { ifPermitted } from './errors.ts';
 import { remainingAliases } from './link-aliases.ts';
 import { allSharedReports } from './shared-reports.ts';
-import { previewTransfer, transferLinks } from './transfer-links.ts';
-import type { TransferAll, TransferPreview, TransferProgress } from './transfer-links.ts';
+import { noProgress, previewTransfer, transferLinks } from './transfer-links.ts';
+import type { PreviewOptions, TransferAll, TransferPreview, TransferProgress } from './transfer-links.ts';
 
 export interface OwnersPreview extends TransferPreview {
   /** The reports that would lose their links, if any. */
@@ -31,9 +32,9 @@ interface OwnersResult extends TransferProgress {
 export async function previewOwners(
   api: Methods,
   owners: readonly string[],
-  signal?: AbortSignal,
+  options: PreviewOptions,
 ): Promise<OwnersPreview> {
-  const preview = await previewTransfer(api, owners, signal);
+  const preview = await previewTransfer(api, owners, options);
   const reports = await affectedReports(api, owners, preview);
   return { ...preview, ...(reports.length > 0 && { reports }) };
 }
@@ -43,7 +44,7 @@ export async function transferOwners(
   owners: readonly string[],
   { to, isGone, movesReports, onProgress, onAliases }: OwnersTransfer,
 ): Promise<OwnersResult> {
-  const links = { transferred: 0, blocked: [] as string[], removed: [] as string[] };
+  const links = noProgress();
   const codes = new Set<string>();
   for (const from of owners) {
     const part = await transferLinks(api, {
@@ -56,6 +57,7 @@ export async function transferOwners(
     links.transferred += part.transferred;
     links.blocked = links.blocked.concat(part.blocked);
     links.removed = links.removed.concat(part.removed);
+    links.failures = links.failures.concat(part.failures);
   }
   if (codes.size > 0) onAliases(await remainingAliases(api, codes, to));
   const affected = await affectedReports(api, owners, links);
@@ -67,7 +69,7 @@ export async function transferOwners(
       await api.updateSharedReport({ id, body: { creatorId: to, takeOver: true } });
       movedReports.push(id);
     } catch (error) {
-      if (!(error instanceof Error) || ![403, 404, 412].some((status) => hasStatus(error, status))) throw error;
+      if (!isItemRejected(error)) throw error;
       problems.push(`the report ${id} was not moved: ${error.message}`);
     }
   }
@@ -84,9 +86,9 @@ export async function transferOwners(
 async function affectedReports(
   api: Methods,
   owners: readonly string[],
-  { blocked, removed }: TransferProgress,
+  { blocked, removed, failures }: TransferProgress,
 ): Promise<readonly SharedReport[]> {
-  const staying = new Set<string | undefined>([...blocked, ...removed]);
+  const staying = new Set<string | undefined>([...blocked, ...removed, ...failures.map(({ code }) => code)]);
   const reports = (await ifPermitted(allSharedReports(api))) ?? [];
   return reports.filter(
     ({ creatorId, code, status }) =>

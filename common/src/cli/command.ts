@@ -17,6 +17,8 @@ export interface ArgumentSpec {
   readonly repeated?: true;
   /** Use the value as given, without stripping trailing line breaks. */
   readonly verbatim?: true;
+  /** How to pass piped input instead. If this is set, `-` is rejected while input is piped, because it reads none. */
+  readonly inputAdvice?: string;
 }
 
 type Arguments<A extends readonly ArgumentSpec[]> = {
@@ -94,7 +96,7 @@ export function command<const F extends OptionTable, const A extends readonly Ar
       const layers = [parsed.layer, variableLayer(spec.flags, io.env)];
       const explicit = resolveOptions(spec.flags, layers);
       const wrong = [...parsed.problems, ...explicit.problems].map(flagProblem);
-      wrong.push(...argumentProblems(spec, parsed.positionals));
+      wrong.push(...argumentProblems(spec, parsed.positionals), ...dashProblems(spec.args, parsed.positionals, io));
       if (wrong.length > 0) throw new CliError('usage', wrong.join('\n'));
       const values = new Map(Object.entries(explicit.values).filter(([name]) => explicit.given.has(name)));
       const layer = spec.ignoresSavedFlags === true ? undefined : savedFlags?.(spec.flags, values, io);
@@ -154,6 +156,14 @@ function argumentProblems(
     ...missing.map((spec) => `missing argument ${spec.name.toUpperCase()}: ${spec.help}`),
     ...extra.map((text) => `unexpected argument ${JSON.stringify(text)}`),
   ];
+}
+
+function dashProblems(args: readonly ArgumentSpec[], given: readonly string[], io: Io): string[] {
+  return args.flatMap(({ name, repeated, inputAdvice }, i) => {
+    const hasDash = given.slice(i, repeated === true ? undefined : i + 1).includes('-');
+    const isMistaken = inputAdvice !== undefined && hasDash && io.hasPipedInput?.() === true;
+    return isMistaken ? [`the ${name} "-" does not read standard input; ${inputAdvice}`] : [];
+  });
 }
 
 /** Extracts the flag name from `-name` or `-name=value`. */

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ShortlinkError } from '@shortlink/client/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { showToast } from '../ui/toasts.ts';
 import { setJob } from './jobs.ts';
@@ -36,6 +37,15 @@ test('Undo outlasts the outage that left an outcome unknown', async () => {
   await press('Try again');
   expect(revertConfirmed).toHaveBeenCalledTimes(1);
   expect(revertLost).toHaveBeenCalledTimes(2);
+});
+
+test('any number of conflicts in a row does not stop the remaining steps', async () => {
+  const details = { status: 409, kind: 'conflict', field: 'externalId', isRetryable: false };
+  const conflict = async (): Promise<never> => Promise.reject(new ShortlinkError('the ID is taken', details));
+  const last = vi.fn<Step['run']>();
+  const steps = Array.from({ length: 100 }, (_, i) => ({ code: `c${i}`, run: conflict }));
+  await runSteps('Transferred', [...steps, { code: 'last', run: last }]);
+  expect(last).toHaveBeenCalledTimes(1);
 });
 
 test('phases run in order and are undone in reverse, and Undo names every link that it could not revert', async () => {

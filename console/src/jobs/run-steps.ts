@@ -2,6 +2,7 @@
 // Runs writes to many links, a few at a time. A small change ends in a toast. A large one is a job, which shows its
 // progress, can be stopped, and keeps its outcome and Undo until it is dismissed. So does a change with warnings,
 // unknown outcomes or several failures.
+import { isItemRejected } from '@shortlink/client/each-item.ts';
 import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import { hasStatus } from '../state/api.ts';
 import { nodeSettings } from '../state/node-settings.ts';
@@ -144,7 +145,9 @@ async function runAll(
           outcome.unknown.push([code, `The link may have changed. ${errorText(error)}`]);
           if (findRevert !== undefined) addRevert({ code, run: async () => (await findRevert())?.run() });
         } else outcome.failures.push([code, errorText(error)]);
-        if (hasStatus(error, 401) || (!hasStatus(error, 412) && ++failuresInRow >= failuresInRowMax)) stop.abort();
+        // A missing permission usually concerns all links.
+        const isDueToLink = isItemRejected(error) && !hasStatus(error, 403);
+        if (hasStatus(error, 401) || (!isDueToLink && ++failuresInRow >= failuresInRowMax)) stop.abort();
       }
       onProgress(outcome);
       if (stop.signal.aborted) return;

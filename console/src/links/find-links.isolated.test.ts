@@ -14,7 +14,7 @@ const unusedSince = '2030-01-01';
 const page = { links: [{ code: 'idle' } as Api.FoundLink], complete: true };
 
 test('all unused links can be selected although others were omitted, but not from an incomplete index', async () => {
-  searchLinks.mockResolvedValue({ ...page, unusedSince, complete: false, unusedCaveat: 'some clicks have no date' });
+  searchLinks.mockResolvedValue({ ...page, unusedSince, unusedCaveat: 'some clicks have no date' });
   expect(await findAll({ unusedSince })).toEqual([{ code: 'idle', unusedSince }]);
   searchLinks.mockResolvedValue({ ...page, unusedSince, complete: false });
   await expect(findAll({ unusedSince })).rejects.toThrow('the search index is incomplete');

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renames a tag, or removes it, on every link of the list's owner that the user can edit.
+import { tryEach } from '@shortlink/client/each-item.ts';
 import type { Api } from '@shortlink/client';
 import { allTags } from '@shortlink/client/tags.ts';
 import type { VNode } from 'preact';
@@ -154,5 +155,7 @@ async function findTagged(
 }
 
 async function setReportTag(reports: readonly Api.SharedReport[], tag: string | undefined): Promise<void> {
-  for (const { id } of reports) await api.updateSharedReport({ id, body: { tag } });
+  const ids = reports.map(({ id }) => id);
+  const problems = await tryEach(ids, async (id) => api.updateSharedReport({ id, body: { tag } }));
+  if (problems.length > 0) throw new Error(`some reports keep their tag: ${problems.join('; ')}`);
 }

@@ -26,7 +26,7 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
   const owners = useOwners().filter(({ value }) => value !== from);
   const idsOf = useTypedOwners();
   const [movesReports, setMovesReports] = useState(false);
-  const preview = usePreview(async (signal) => previewOwners(api, await creatorIdsOf(from), signal));
+  const preview = usePreview(async (signal) => previewOwners(api, await creatorIdsOf(from), { signal }));
   const run = async (): Promise<void> => {
     const [id] = to.trim() === '' ? [] : await idsOf([to.trim()]);
     if (id === undefined || id === from) throw new Error('choose the new owner');
@@ -41,7 +41,8 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
       },
     });
     showToast({ text: `Transferred ${summaryOf(result, 'skipped')}` });
-    if (result.problems.length > 0) throw new Error(result.problems.join('; '));
+    const problems = [...result.failures.map(({ code, problem }) => `${code} was not transferred: ${problem}`), ...result.problems];
+    if (problems.length > 0) throw new Error(problems.join('; '));
   };
   return (
     <Dialog
@@ -80,7 +81,7 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
 
 /** Says how many links an owner who is about to be deleted still has. */
 export function TransferOffer({ from, onAccept }: { readonly from: string; readonly onAccept: () => void }): VNode {
-  const preview = usePreview(async (signal) => previewOwners(api, await creatorIdsOf(from), signal));
+  const preview = usePreview(async (signal) => previewOwners(api, await creatorIdsOf(from), { signal }));
   return (
     <Previewed preview={preview}>
       {({ transferred }) =>

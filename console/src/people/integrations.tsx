@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { tryEach } from '@shortlink/client/each-item.ts';
 import type { Api } from '@shortlink/client';
 import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
@@ -23,7 +24,8 @@ export function useKeptReports(): KeptReports {
     ids,
     set: (id, isKept) => setIds(isKept ? [...ids, id] : ids.filter((other) => other !== id)),
     takeOver: async () => {
-      for (const id of ids) await api.updateSharedReport({ id, body: { takeOver: true } });
+      const problems = await tryEach(ids, async (id) => api.updateSharedReport({ id, body: { takeOver: true } }));
+      if (problems.length > 0) throw new Error(`some reports were not taken over: ${problems.join('; ')}`);
     },
   };
 }

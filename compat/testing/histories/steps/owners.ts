@@ -156,6 +156,7 @@ async function transferAll(turn: Turn): Promise<void> {
     const owner = world.people.owners.get(creatorId);
     if (owner === entry.human || (creatorId === from && !owner?.entries.length)) intent.moved.add(link);
   }
+  if (turn.hasRelease('unreleased')) requireFinished(turn);
   for (const report of reports) {
     const before = Number(report.seen?.clicks);
     intent.afterwards.push(() => {
@@ -164,6 +165,17 @@ async function transferAll(turn: Turn): Promise<void> {
     });
   }
   turn.accept(result);
+}
+
+/** Once a link has moved, each other live link of its former owner must have moved too, or have been named. */
+function requireFinished({ world, intent }: Turn): void {
+  const owners = new Map([...intent.moved].map((link) => [link, link.fields.creatorId]));
+  intent.afterwards.push(() => {
+    const left = new Set([...owners].filter(([link, owner]) => link.fields.creatorId !== owner).map(([, owner]) => owner));
+    for (const link of owners.keys())
+      if (isLive(link, world.nowMs) && left.has(link.fields.creatorId))
+        world.require(intent.names(link.code), `${link.code} stays with its owner without notice`);
+  });
 }
 
 /** Uses `person:ADDRESS` although several entries have that address. Nothing may accept it. */

@@ -93,6 +93,20 @@ test('if another administrator concurrently removes a member, team set does not 
   expect(await list(options)).toMatchObject([{ members: [] }]);
 });
 
+test('a bulk transfer moves the other links if the new owner has an external ID, and names the one that stays', async () => {
+  for (let i = 0; i < 40; i++)
+    await api.links.create({ url, code: `a${i}`, creatorId: 'ann', externalId: `${i}` }, options);
+  await api.links.create({ url, code: 'b', creatorId: 'bob', externalId: '20' }, options);
+  const line = 'link transfer --from ann --to bob';
+  expect((await run(`${line} --dry-run`)).out).toMatch(/would transfer 39 links.*would skip a20, because/s);
+  expect(await run(line)).toMatchObject({
+    exitCode: exitCodes.failed.code,
+    out: 'transferred 39 links to bob',
+    err: expect.stringMatching(/cannot transfer a20: .*external ID "20"/),
+  });
+  expect(await codesOf('ann')).toEqual(['a20']);
+});
+
 test('a bulk transfer shows its links in a dry run, and before it starts in a terminal', async () => {
   for (const code of ['a', 'b']) await api.links.create({ url, code, creatorId: 'ann' }, options);
   await run('link block b');

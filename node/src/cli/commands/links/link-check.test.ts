@@ -165,13 +165,23 @@ test.each([{ maxVisits: 1 }, { confirmVisit: true }, { password: 'secret' }])(
     const body = { url: `${origin}/once`, rules, expiredUrl: `${origin}/fallback`, ...protection };
     expect((await api.request('POST', '/api/v1/links', { body, token: adminToken })).status).toBe(201);
     const { out, err } = await check(`${local} --output json`);
-    expect(JSON.parse(out)).toMatchObject({ links: 1, notOpened: 1 });
+    expect(JSON.parse(out)).toMatchObject({ links: 1, ok: 0, notOpened: 1 });
+    expect(err).toContain('0 ok, 0 dead, 0 blocked, 0 unknown, 1 not opened');
     expect(err).toContain('only compared with the host lists');
     expect(requests.splice(0).map(({ path }) => path)).toEqual(['/fallback']);
     await check(`${local} --open-protected`);
     expect(requests.map(({ path }) => path)).toEqual(['/once', '/fallback', '/rule']);
   },
 );
+
+test('a scheduled check tags the links that it can, names the others, and fails', async () => {
+  const { origin } = await startLoopback(() => 404);
+  for (const code of ['a', 'b']) await api.links.create({ code, url: origin }, options);
+  vi.spyOn(api.links, 'update').mockRejectedValueOnce(new ServiceError('invalid', 'too many tags'));
+  const { exitCode, err } = await check(`${local} --scheduled --tag-broken broken`);
+  expect(err).toMatch(/cannot update the tags of [ab].*1 added.*not all tags were updated/s);
+  expect(exitCode).toBe(1);
+});
 
 test('a protected link that was not opened keeps its tag and its entry, until it is exempted', async () => {
   const { origin } = await startLoopback(() => 404);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `shortlink link check`: finds links whose destinations are dead or blocked.
 import type { ExportedLink, Methods } from '@shortlink/client/api.gen.ts';
+import { hasStatus } from '@shortlink/client/errors.ts';
 import { checksPerReport } from '@shortlink/common/analytics/attention.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -124,10 +125,11 @@ export const linkCheck = command({
     });
     clearProgress(io);
     const checked = links.map((link) => judge(link, verdicts, hosts));
-    const count = (status: Checked['status']): number => checked.filter((link) => link.status === status).length;
+    const outcomes = checked.map((link) => (link.status === 'ok' && isWithheld(link) ? 'notOpened' : link.status));
+    const count = (outcome: (typeof outcomes)[number]): number => outcomes.filter((one) => one === outcome).length;
     const totals = { ok: count('ok'), dead: count('dead'), blocked: count('blocked'), unknown: count('unknown') };
     const problems = checked.flatMap((link) => link.problems);
-    const notOpened = links.filter(isWithheld).length;
+    const notOpened = count('notOpened');
     if (flags.output === 'json' || problems.length > 0)
       printResult(
         io,
@@ -145,11 +147,13 @@ export const linkCheck = command({
       );
     const decided = checked.filter(({ status, isUnverified }) => status !== 'ok' || !isUnverified);
     const isStored = !flags['no-report'] && (await report(client, io, { checked: decided, verdicts }, flags.scheduled));
-    if (tag !== undefined) await updateTags(client, io, decided, tag);
+    const areTagsRight = tag === undefined || (await updateTags(client, io, decided, tag));
     const counts = Object.entries(totals).map(([status, total]) => `${total} ${status}`);
+    if (notOpened > 0) counts.push(`${notOpened} not opened`);
     const summary = `checked ${links.length} ${links.length === 1 ? 'link' : 'links'}: ${counts.join(', ')}`;
     if (isInconclusive([...verdicts.values()])) throw new CliError('failed', `${summary}; ${inconclusiveText}`);
     if (flags.scheduled && !isStored) throw new CliError('failed', `${summary}; not all results were stored`);
+    if (!areTagsRight) throw new CliError('failed', `${summary}; not all tags were updated`);
     if (!flags.scheduled && totals.dead + totals.blocked > 0) throw new CliError('failed', summary);
     io.err(summary);
   },
@@ -257,9 +261,13 @@ async function reportUnreachable(client: Methods, { checked, verdicts }: Finding
     await client.reportLinkChecks({ body: { links: [], unreachable: links.splice(0, checksPerReport) } });
 }
 
-/** Writes only the links whose tag is wrong, and leaves alone those whose destinations changed during the check. */
-async function updateTags(client: Methods, io: Io, links: readonly Checked[], tag: string): Promise<void> {
+/**
+ * Writes only the links whose tag is wrong, and leaves alone those that changed during the check. Returns false if a
+ * write was rejected for another reason.
+ */
+async function updateTags(client: Methods, io: Io, links: readonly Checked[], tag: string): Promise<boolean> {
   let [added, removed] = [0, 0];
+  let isComplete = true;
   for (const { code, status, tags, destinations } of links) {
     const isBroken = status !== 'ok';
     if (status === 'unknown' || tags === undefined || tags.includes(tag) === isBroken) continue;
@@ -280,7 +288,9 @@ async function updateTags(client: Methods, io: Io, links: readonly Checked[], ta
     } catch (error) {
       if (!(error instanceof CliError) || error.exit === 'unavailable') throw error;
       io.err(`shortlink: cannot update the tags of ${code}: ${error.message}`);
+      isComplete &&= error.exit === 'notFound' || hasStatus(error, 412);
     }
   }
   io.err(`tag "${tag}": ${added} added, ${removed} removed`);
+  return isComplete;
 }

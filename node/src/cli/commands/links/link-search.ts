@@ -91,17 +91,20 @@ export const linkSearch = command({
     let { cursor } = flags;
     let last: SearchPage;
     let incomplete: SearchPage | undefined;
+    let note: string | undefined;
     do {
       last = await client.searchLinks({ ...query, cursor });
       links.push(...last.links);
       cursor = last.nextCursor;
-      if (!last.complete) incomplete = last;
+      if (last.complete) note ??= last.unusedCaveat;
+      else incomplete = last;
       if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
     } while (flags.all && cursor !== undefined);
     clearProgress(io);
-    const { complete, truncated, truncatedAt, unusedCaveat } = incomplete ?? last;
+    const { complete, truncated, truncatedAt, unusedCaveat } = incomplete ?? { ...last, unusedCaveat: note };
     const result = { links, nextCursor: cursor, complete, truncated, truncatedAt, unusedCaveat };
     printResult(io, flags.output, result, () => resultText(links, cursor, column));
+    if (note !== undefined) io.err(`note: ${note}`);
     if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
     requireWhole(result);
   },

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers all links of an owner, and optionally their shared reports (`shortlink link transfer --from`).
+import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import type { SharedReport } from '@shortlink/client/api.gen.ts';
 import { reportSubject } from '@shortlink/client/shared-reports.ts';
 import { previewOwners, transferOwners } from '@shortlink/client/transfer-owners.ts';
@@ -36,12 +37,12 @@ export async function transferAll(api: Api, io: Io, request: Request): Promise<v
   printWarnings(io, { warnings });
   await checkOwners(api, io, [owner]);
   if (request['dry-run']) {
-    const preview = await previewOwners(client, sources);
+    const preview = await previewOwners(client, sources, { to });
     return printResult(io, output, { ...preview, dryRun: true }, () =>
       previewLines(preview, request, 'would').join('\n'),
     );
   }
-  await showPreview(io, async () => previewLines(await previewOwners(client, sources), request, 'will'));
+  await showPreview(io, async () => previewLines(await previewOwners(client, sources, { to }), request, 'will'));
   const progress = longProgress(io);
   const { problems, ...result } = await transferOwners(client, sources, {
     to,
@@ -50,7 +51,7 @@ export async function transferAll(api: Api, io: Io, request: Request): Promise<v
     isGone: (error) => error instanceof CliError && error.exit === 'notFound',
     onProgress: (count) => progress(`transferred ${count} links`, 0, 0),
   });
-  const { transferred, blocked, removed, reports = [], movedReports = [] } = result;
+  const { transferred, blocked, removed, failures, reports = [], movedReports = [] } = result;
   printResult(io, output, result, () =>
     [
       `transferred ${transferred} ${transferred === 1 ? 'link' : 'links'} to ${toName}`,
@@ -64,16 +65,18 @@ export async function transferAll(api: Api, io: Io, request: Request): Promise<v
         `these shared reports no longer show the links: ${reports.map(reportName).join(', ')}; to let them cover all matching links of ${toName}, repeat this with --move-reports`,
       ],
     });
-  if (transferred + blocked.length + removed.length + movedReports.length === 0)
+  if (transferred + blocked.length + removed.length + failures.length + movedReports.length === 0)
     io.err(`shortlink: warning: ${from} owns no links; the links of a deleted user belong to user:ID`);
   if (removed.length > 0)
     io.err(`shortlink: warning: restore these links from the trash to transfer them: ${removed.join(', ')}`);
+  for (const { code, problem } of failures) io.err(visibleText(`shortlink: cannot transfer ${code}: ${problem}`));
   if (blocked.length > 0) throw new CliError('failed', `blocked links were not transferred: ${blocked.join(', ')}`);
+  if (failures.length > 0) throw new CliError('failed', `could not transfer ${counted(failures.length, 'link')}`);
   if (problems.length > 0) throw new CliError('failed', `could not move ${counted(problems.length, 'shared report')}`);
 }
 
 function previewLines(
-  { transferred, examples, blocked, removed, reports = [] }: OwnersPreview,
+  { transferred, examples, blocked, removed, failures, reports = [] }: OwnersPreview,
   { toName, 'move-reports': movesReports }: Request,
   verb: 'will' | 'would',
 ): readonly string[] {
@@ -85,6 +88,7 @@ function previewLines(
     `This ${verb} transfer ${counted(transferred, 'link')} to ${toName}.`,
     ...exampleLines(examples, transferred),
     ...(skipped === 0 ? [] : [`It ${verb} skip ${counted(skipped, 'blocked or deleted link')}.`]),
+    ...failures.map(({ code, problem }) => visibleText(`It ${verb} skip ${code}, because ${problem}.`)),
     ...(reports.length === 0 ? [] : [effect, ...reports.map((report) => `  ${reportName(report)}`)]),
   ];
 }

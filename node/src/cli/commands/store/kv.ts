@@ -42,11 +42,9 @@ export const setCommand = command({
   path: ['key', 'set'],
   alias: ['set'],
   summary: 'Set the value of a key',
-  args: [keyArgument, { name: 'value', verbatim: true, help: 'the value, as text' }],
+  args: [keyArgument, { name: 'value', verbatim: true, help: 'the value, as text', inputAdvice: 'pass "$(cat)" to store the input' }],
   flags: { ttl: ttlFlag, ...mutationFlags, ...kvFlags },
   run: async ({ flags, args, io }) => {
-    if (args.value === '-' && io.hasPipedInput?.() === true)
-      throw new CliError('usage', 'the value "-" does not read standard input; pass "$(cat)" to store the input');
     if (flags.cache !== undefined)
       return (await cacheKeys(flags)).setCached({ cache: flags.cache, flags, io }, args.key, args.value);
     if (flags.ttl !== undefined)

@@ -12,7 +12,7 @@ export const streamRead = command({
   args: [nameArgument],
   flags: {
     from: { ...fromFlag, help: 'Number of the first message. By default, the oldest retained message.' },
-    limit: { kind: 'int', default: 1000, min: 1, max: 1_000_000, help: 'Maximum number of messages.' },
+    limit: { kind: 'int', default: 0, min: 0, max: Number.MAX_SAFE_INTEGER, help: 'Maximum number of messages; 0 means unlimited.' },
     ...streamFlags,
   },
   run: async ({ flags, args, io }) => {
@@ -20,7 +20,7 @@ export const streamRead = command({
     const { goneLines, messageCells, messageJson } = await import('../../output/stream-text.ts');
     const head = ['number', 'time', 'message'];
     const list = listPrinter<Message>(io, flags.output, { head, cells: messageCells, json: messageJson });
-    let left = flags.limit;
+    let left = flags.limit || Infinity;
     let position = '';
     /** The number of the first message that was not printed; undefined at the end of the stream. */
     let next: bigint | undefined;

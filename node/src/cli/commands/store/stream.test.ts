@@ -47,6 +47,12 @@ test('messages are appended, read, listed, trimmed and deleted', async () => {
   expect(await stream('read', 'news')).toMatchObject({ exitCode: 3, out: '' });
 });
 
+test('a read without --limit prints every message', async () => {
+  const messages = Array.from({ length: 600 }, (_, i) => `m${i}`);
+  for (const _ of [1, 2]) await stream('append', 'news', '--create', ...messages);
+  expect(await streamJson('read', 'news')).toHaveLength(1200);
+});
+
 test('a small or large file is appended as one message and read back unchanged', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'shortlink-stream-'));
   const [video, long, note] = ['film', 'long', 'note'].map((name) => join(directory, name)) as [string, string, string];

@@ -24,7 +24,7 @@ export const fromFlag = {
 export const streamAppend = command({
   path: ['stream', 'append'],
   summary: 'Append messages to a stream atomically',
-  args: [nameArgument, { name: 'message', help: 'message text', repeated: true, verbatim: true }],
+  args: [nameArgument, { name: 'message', help: 'message text', repeated: true, verbatim: true, inputAdvice: 'use --file - to append it' }],
   flags: {
     create: { kind: 'bool', default: false, help: 'Create the stream if it does not exist.' },
     'content-type': {
@@ -53,11 +53,8 @@ export const streamAppend = command({
       throw new CliError('usage', 'message arguments cannot be combined with --file');
     if (flags.file === undefined && args.message.length === 0 && !flags.create && !flags.close)
       throw new CliError('usage', 'nothing to append: pass messages, --file FILE, or --file - to read standard input');
-    const ignoresInput = flags.file === undefined && io.hasPipedInput?.() === true;
-    if (ignoresInput && args.message.includes('-'))
-      throw new CliError('usage', 'the message "-" does not read standard input; use --file - to append it');
     // The input may be meant for another command, as in a `while read` loop that creates streams.
-    if (ignoresInput && args.message.length === 0)
+    if (flags.file === undefined && args.message.length === 0 && io.hasPipedInput?.() === true)
       io.err('shortlink: warning: standard input is ignored; use --file - to append it');
     const { withStreams, newStreamRequest } = await import('../../client/stream-client.ts');
     const request = newStreamRequest.append({

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { adminToken } from '../../testing/api-fixture.ts';
+import { runCli } from '../../../cli/testing/fake-io.ts';
 import type { Api } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
@@ -30,9 +32,10 @@ async function withClicks() {
   await foldPartitions({ ...tools, keepDays: 0, pace: async () => {} }, 1, allPartitions);
   await click('a', lastClicks.a);
   for (const code of ['b', 'd']) await click(code, '2030-03-14', 'Googlebot/2.1');
+  /** Returns the codes, and whether no link was omitted for lack of knowledge. */
   const unused = async (unusedSince: string) => {
-    const { links, complete } = await api.searchLinks({ unusedSince, omitNew: false, sort: 'oldest' });
-    return [links.map(({ code }) => code).join(), complete];
+    const { links, complete, unusedCaveat } = await api.searchLinks({ unusedSince, omitNew: false, sort: 'oldest' });
+    return [links.map(({ code }) => code).join(), complete && unusedCaveat === undefined];
   };
   return { ...fixture, click, unused };
 }
@@ -123,7 +126,7 @@ test('a link whose clicks are past the retention is unused only as far back as t
   const page = await shorter.unusedLinks({ limit: 9, omitNew: false }, Date.parse('2030-03-01'), {
     deadlineMs: Infinity,
   });
-  expect(page).toMatchObject({ links: { length: 2 }, complete: false });
+  expect(page).toMatchObject({ links: { length: 2 }, unusedCaveat: expect.stringContaining('has no date') });
 });
 
 test('no link is unused while clicks may be missing', async () => {
@@ -283,11 +286,21 @@ async function withManyImported() {
   return fixture;
 }
 
+test('the CLI succeeds with a note if it omits only links whose clicks have no date', async () => {
+  const { node } = await withManyImported();
+  const env = { SHORTLINK_API: node.origin, SHORTLINK_TOKEN: adminToken };
+  expect(await runCli(['link', 'search', '--unused-since', unusedSince, '--all'], env)).toMatchObject({
+    exitCode: 0,
+    out: expect.stringContaining('old'),
+    err: expect.stringMatching(/^note: .* has no date/),
+  });
+});
+
 test('the clicks of imported links are no longer read once the page has its caveat', async () => {
   const { api } = await withManyImported();
   using heads = vi.spyOn(StoredClicks.prototype, 'heads');
   const page = await api.searchLinks({ unusedSince });
-  expect(page).toMatchObject({ links: [{ code: 'old' }], unusedCaveat: expect.stringContaining('has no date') });
+  expect(page).toMatchObject({ links: [{ code: 'old' }], complete: true, unusedCaveat: expect.stringContaining('has no date') });
   expect(new Set(heads.mock.calls.flat(2)).size).toBeLessThan(300);
 });
 

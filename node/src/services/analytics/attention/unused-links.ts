@@ -40,7 +40,7 @@ interface UnusedLink extends FoundLink {
 
 export interface UnusedPage extends SearchPage {
   readonly links: readonly UnusedLink[];
-  /** Why links that may be unused were omitted. */
+  /** Why links that may be unused were omitted. If the page is not complete, this is the cause. */
   readonly unusedCaveat?: string | undefined;
 }
 
@@ -58,11 +58,8 @@ const useTexts: Readonly<Record<Use, string>> = {
   unknown: 'the search index may lack aliases that have had visitors',
 };
 
-const caveats: Readonly<Partial<Record<Use, string>>> = {
-  undated:
-    'links whose last click has no date were omitted, because their clicks were imported, reset, counted for another link, or not kept for that long',
-  unknown: useTexts.unknown,
-};
+const undatedCaveat =
+  'links whose last click has no date were omitted, because their clicks were imported, reset, counted for another link, or not kept for that long';
 
 const candidatesPerRound = 250;
 
@@ -104,19 +101,22 @@ async function scan(
   const first = await context.search.links({ ...search, limit: candidatesPerRound }, options);
   const links: UnusedLink[] = [];
   let { complete } = first;
-  let unusedCaveat: string | undefined;
+  const omitted = new Set<Use>();
   let bytes = 0;
   const pageUntil = (nextCursor: string | undefined): UnusedPage => {
-    return { ...first, links, nextCursor, complete: complete && unusedCaveat === undefined, unusedCaveat };
+    const page = { ...first, links, nextCursor, complete };
+    if (omitted.has('unknown')) return { ...page, complete: false, unusedCaveat: useTexts.unknown };
+    // The result is the links that are known to be unused, so it is whole without the undated ones.
+    return { ...page, unusedCaveat: complete && omitted.has('undated') ? undatedCaveat : undefined };
   };
   for (let round = first, examined = candidatesPerRound; ; examined += candidatesPerRound) {
     // After an import, most candidates are undated. Judging them only decides whether the page has a caveat.
-    const candidates = round.links.filter((link) => unusedCaveat === undefined || !hasUndatedClicks(link, sinceMs));
+    const candidates = round.links.filter((link) => !omitted.has('undated') || !hasUndatedClicks(link, sinceMs));
     const useOf = await judge(context, candidates, sinceMs, options);
     for (const link of candidates) {
       const use = useOf(link, omitNew);
       if (use !== undefined && (omitNew || !isWarning(use))) {
-        unusedCaveat ??= caveats[use];
+        omitted.add(use);
         continue;
       }
       if (links.length === limit || bytes >= maxBytes) return pageUntil(links.at(-1)?.cursor);

@@ -4,8 +4,8 @@ import { CookieJar as Cookies } from 'tough-cookie';
 const maxCookiesPerResponse = 50;
 
 /**
- * Holds the cookies of one chain of redirects, because some sites redirect until a cookie comes back. The chain lasts
- * only seconds, so lifetimes are ignored, and the result does not depend on the clock.
+ * Holds the cookies of one chain of redirects, because some sites redirect until a cookie comes back. Paths are
+ * ignored, because the library never matches one that has a percent escape, and the jar holds no credentials.
  */
 export class CookieJar {
   readonly #cookies = new Cookies(undefined, { looseMode: true });
@@ -16,7 +16,7 @@ export class CookieJar {
   }
 
   headersFor(url: string): { readonly cookie?: string } {
-    const cookie = this.#cookies.getCookieStringSync(url, { expire: false });
+    const cookie = this.#cookies.getCookieStringSync(url, { allPaths: true });
     return cookie === '' ? {} : { cookie };
   }
 }
