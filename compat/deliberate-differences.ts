@@ -28,7 +28,10 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
   {
     step: 'no longer puts the links of an unknown host on the default domain',
     results: Object.fromEntries(
-      ['bitly', 'shlink', 'dub'].map((name) => [`import ${name}.csv`, { first: { exitCode: 2, output: { created: 0 } } }]),
+      ['bitly', 'shlink', 'dub'].map((name) => [
+        `import ${name}.csv`,
+        { first: { exitCode: 2, output: { created: 0 } } },
+      ]),
     ),
   },
   {

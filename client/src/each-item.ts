@@ -11,7 +11,10 @@ export function isItemRejected(error: unknown): error is Error {
  * Acts on each item in turn, and returns a text for each one that was rejected. Any other failure, such as an outage,
  * ends the loop.
  */
-export async function tryEach(ids: readonly string[], act: (id: string) => Promise<unknown>): Promise<readonly string[]> {
+export async function tryEach(
+  ids: readonly string[],
+  act: (id: string) => Promise<unknown>,
+): Promise<readonly string[]> {
   const problems: string[] = [];
   for (const id of ids) {
     try {

@@ -34,7 +34,12 @@ type OwnedLink = Link & { readonly reason?: string };
 
 const concurrency = 16;
 
-export function noProgress(): { transferred: number; blocked: string[]; removed: string[]; failures: TransferFailure[] } {
+export function noProgress(): {
+  transferred: number;
+  blocked: string[];
+  removed: string[];
+  failures: TransferFailure[];
+} {
   return { transferred: 0, blocked: [], removed: [], failures: [] };
 }
 

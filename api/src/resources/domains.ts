@@ -121,7 +121,10 @@ export const domainOperations = {
       status: 200,
       description: 'The links that a change of the domain would affect.',
       schema: z
-        .object({ links, retiresHosts: z.boolean().describe('Always true, because removing a domain retires its hosts.') })
+        .object({
+          links,
+          retiresHosts: z.boolean().describe('Always true, because removing a domain retires its hosts.'),
+        })
         .meta({ id: 'DomainUsage' }),
     },
   }),

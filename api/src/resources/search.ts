@@ -130,7 +130,9 @@ export const searchOperations = {
           unusedCaveat: z
             .string()
             .optional()
-            .describe('With unusedSince, why links that may be unused were omitted. If only links with undated clicks were, complete stays true.'),
+            .describe(
+              'With unusedSince, why links that may be unused were omitted. If only links with undated clicks were, complete stays true.',
+            ),
           warnings: filterWarnings,
         })
         .meta({ id: 'SearchPage' }),

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lifts a ban, and optionally reverts its blocks. A block with an unknown cause is reverted only if it is selected.
-import { tryEach } from '@shortlink/client/each-item.ts';
 import type { Api } from '@shortlink/client';
 import { blockLinksOfBans } from '@shortlink/client/block-links.ts';
+import { tryEach } from '@shortlink/client/each-item.ts';
 import { findBanScope } from '@shortlink/client/owners.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -48,8 +48,12 @@ export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode
     const { codes, unconfirmed } = await blockLinksOfBans(api, bans, scan);
     // A link that was blocked individually after the preview is no longer among these.
     const chosen = unconfirmed.filter(({ code }) => confirmed.has(code));
-    const problems = await tryEach(chosen.map(({ code }) => code), async (code) => api.unblockLink({ body: { code } }));
-    if (problems.length > 0) throw new Error(`the ban is lifted, but some links were not unblocked: ${problems.join('; ')}`);
+    const problems = await tryEach(
+      chosen.map(({ code }) => code),
+      async (code) => api.unblockLink({ body: { code } }),
+    );
+    if (problems.length > 0)
+      throw new Error(`the ban is lifted, but some links were not unblocked: ${problems.join('; ')}`);
     showToast({ text: `Lifted the ban, and unblocked ${plural(codes.length + chosen.length, 'link')}` });
   };
   const count = unblocks ? (preview.data?.codes.length ?? 0) + confirmed.size : 0;

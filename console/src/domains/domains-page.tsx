@@ -174,7 +174,8 @@ function RemoveDialog({ domain, links, onClose }: RemoveProps): VNode {
         </Notice>
       )}
       <p class="muted">
-        Its settings are deleted. Its links are kept, and work again if you add {name} again. Its hosts will return 404 until you release them.
+        Its settings are deleted. Its links are kept, and work again if you add {name} again. Its hosts will return 404
+        until you release them.
       </p>
     </Dialog>
   );

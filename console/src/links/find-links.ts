@@ -59,7 +59,9 @@ export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>
         'the search index lacks older links, so not all matches are known; filter by tag or owner, or ask an administrator to raise search.maxLinks',
       );
     if (!page.complete)
-      throw new Error(`${page.unusedCaveat ?? 'the search index is incomplete'}, so not all matches are known; try again later`);
+      throw new Error(
+        `${page.unusedCaveat ?? 'the search index is incomplete'}, so not all matches are known; try again later`,
+      );
     if (links.push(...page.links) > totalMax)
       throw new Error(`more than ${formatNumber(totalMax)} links match; narrow the filter`);
     cursor = page.nextCursor;

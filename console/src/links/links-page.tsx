@@ -67,7 +67,11 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
         {({ links, total, complete, truncated, truncatedAt, unusedCaveat, warnings, isFiltered }) => (
           <div class="stack" aria-busy={query.isLoading}>
             {unusedSince && !selection.isStale && <small>{unusedText}</small>}
-            {unusedCaveat && <Notice tone="warn">{complete ? 'Note' : 'This list is incomplete'}: {unusedCaveat}.</Notice>}
+            {unusedCaveat && (
+              <Notice tone="warn">
+                {complete ? 'Note' : 'This list is incomplete'}: {unusedCaveat}.
+              </Notice>
+            )}
             {!complete && (truncated || !unusedCaveat) && (
               <Notice tone="warn">{truncated ? truncatedText(truncatedAt) : incompleteText}</Notice>
             )}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renames a tag, or removes it, on every link of the list's owner that the user can edit.
-import { tryEach } from '@shortlink/client/each-item.ts';
 import type { Api } from '@shortlink/client';
+import { tryEach } from '@shortlink/client/each-item.ts';
 import { allTags } from '@shortlink/client/tags.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';

@@ -41,7 +41,10 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
       },
     });
     showToast({ text: `Transferred ${summaryOf(result, 'skipped')}` });
-    const problems = [...result.failures.map(({ code, problem }) => `${code} was not transferred: ${problem}`), ...result.problems];
+    const problems = [
+      ...result.failures.map(({ code, problem }) => `${code} was not transferred: ${problem}`),
+      ...result.problems,
+    ];
     if (problems.length > 0) throw new Error(problems.join('; '));
   };
   return (

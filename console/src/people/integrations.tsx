@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { tryEach } from '@shortlink/client/each-item.ts';
 import type { Api } from '@shortlink/client';
+import { tryEach } from '@shortlink/client/each-item.ts';
 import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';

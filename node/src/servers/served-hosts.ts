@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { hostsOf } from '@shortlink/common/links/domains.ts';
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import type { Domain } from '../core/cluster/cluster-map.ts';
 import { normalizeHost } from '../services/links/fields/link-codes.ts';
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Visits every short URL that was ever shown, and checks the guarantee about printed links.
+import type { Api } from '@shortlink/client';
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { defaultDomain } from '@shortlink/common/links/domains.ts';
-import type { Api } from '@shortlink/client';
 import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import { root } from '../connection.ts';
 import { foreignLink } from './check-access.ts';

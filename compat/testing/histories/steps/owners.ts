@@ -171,7 +171,9 @@ async function transferAll(turn: Turn): Promise<void> {
 function requireFinished({ world, intent }: Turn): void {
   const owners = new Map([...intent.moved].map((link) => [link, link.fields.creatorId]));
   intent.afterwards.push(() => {
-    const left = new Set([...owners].filter(([link, owner]) => link.fields.creatorId !== owner).map(([, owner]) => owner));
+    const left = new Set(
+      [...owners].filter(([link, owner]) => link.fields.creatorId !== owner).map(([, owner]) => owner),
+    );
     for (const link of owners.keys())
       if (isLive(link, world.nowMs) && left.has(link.fields.creatorId))
         world.require(intent.names(link.code), `${link.code} stays with its owner without notice`);

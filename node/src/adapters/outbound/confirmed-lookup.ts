@@ -2,9 +2,9 @@
 // Resolves a host name, and fails with ENOTFOUND only if the name does not exist. `dns.lookup` also uses that code "when
 // the lookup fails in other ways" (Node.js documentation), so such a failure is confirmed with a DNS query, whose errors
 // distinguish a negative response from a name server that is unreachable or failing.
-import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import type { LookupAddress } from 'node:dns';
 import dns from 'node:dns/promises';
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 
 /** The name does not exist, has no record of the requested type, or is not a valid DNS name. */
 const negativeCodes: ReadonlySet<string | undefined> = new Set([dns.NOTFOUND, dns.NODATA, dns.BADNAME]);

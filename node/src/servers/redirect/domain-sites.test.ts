@@ -85,10 +85,12 @@ it('serves a file only on the hosts of its domain, and treats the path as a code
   domains.update({ domains: [{ name: 'a', aliases: ['b'], primaryHost: 'c', formerHosts: ['d'], site }] });
   for (const host of 'abcd') expect(await visit(`http://${host}${android}`)).toBe('200');
   expect(await visit(android)).toBe(`301 https://example.org${android}`);
-  domains.update({ domains: [
+  domains.update({
+    domains: [
       { name: 'default', aliases: [], site },
       { name: 'a', aliases: [] },
     ],
-    retiredHosts: [{ host: 'b', domain: 'b' }] });
+    retiredHosts: [{ host: 'b', domain: 'b' }],
+  });
   for (const host of 'ab') expect(await visit(`http://${host}${android}`)).toBe('404');
 });

@@ -364,15 +364,17 @@ test.each([
   ['other.example', '/a@default', '404 '],
 ])('selects the domain for a request with Host %s and target %s', async (host, target, expected) => {
   const domains = new DomainTable();
-  domains.update({ domains: [
-    {
-      name: 'b.example',
-      aliases: ['www.b.example'],
-      rootUrl: 'https://b.org/root',
-      notFoundUrl: 'https://b.org/missing',
-    },
-    { name: 'default', aliases: [], rootUrl: 'https://default.org/' },
-  ] });
+  domains.update({
+    domains: [
+      {
+        name: 'b.example',
+        aliases: ['www.b.example'],
+        rootUrl: 'https://b.org/root',
+        notFoundUrl: 'https://b.org/missing',
+      },
+      { name: 'default', aliases: [], rootUrl: 'https://default.org/' },
+    ],
+  });
   const { exchange } = await start({ domains, status: 308 });
   const response = await exchange(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
   expect(`${response.slice(9, 12)} ${/Location: (\S+)/.exec(response)?.[1] ?? ''}`).toBe(expected);

@@ -38,8 +38,10 @@ function connected() {
   };
   const clock = { nowMs: () => 0, monotonicMs: () => 0 };
   const domains = new DomainTable();
-  domains.update({ domains: [{ name: 'default', aliases: [], previewPage: true, caseInsensitive: true }],
-    retiredHosts: [{ host: 'retired.example', domain: 'retired.example' }] });
+  domains.update({
+    domains: [{ name: 'default', aliases: [], previewPage: true, caseInsensitive: true }],
+    retiredHosts: [{ host: 'retired.example', domain: 'retired.example' }],
+  });
   const count = vi.fn<() => void>();
   const dirty = vi.fn<() => void>();
   const onMiss = vi.fn<() => void>();

@@ -3,10 +3,10 @@
 // point its own domain at 127.0.0.1 and then call the node as a same-origin page. The page's requests still carry the
 // malicious domain in the Host header, which the node checks. IP addresses and localhost cannot be rebound, so they are
 // always allowed.
-import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { isFromOtherHost, isListedOrigin } from './cors.ts';
 
 export interface HostPolicy {

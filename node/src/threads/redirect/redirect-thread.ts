@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs a thread that serves redirects and does nothing else.
-import { configuredHosts } from '../../servers/served-hosts.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
@@ -28,6 +27,7 @@ import { GoLinks } from '../../servers/redirect/go-link-pages.ts';
 import { MissLimiter } from '../../servers/redirect/miss-limiter.ts';
 import { RedirectServer } from '../../servers/redirect/redirect-server.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
+import { configuredHosts } from '../../servers/served-hosts.ts';
 import { SharedReadiness } from '../../servers/shared/ready-route.ts';
 import { RemovalWatch } from '../../servers/shared/removal-watch.ts';
 import { countsClicks } from '../../services/analytics/clicks/click-policy.ts';

@@ -2,8 +2,8 @@
 // Makes one link match its ShortLink resource. The resource owns the link if the link's creator is
 // `k8s:NAMESPACE/NAME`, and never changes any other link. Every write is conditional on the revision that was read, so
 // it cannot affect a link that has been transferred in the meantime.
-import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { joinCode } from '@shortlink/common/links/domains.ts';
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { ShortLink } from '../../crd/shortlink.gen.ts';

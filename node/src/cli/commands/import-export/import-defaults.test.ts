@@ -56,7 +56,10 @@ test('an update that takes only the total of an edited link fails too', async ()
   const file = (clicks: number): string => `Bitlink,Long URL,Engagements\nbit.ly/a,${url},${clicks}\n`;
   await importText(file(1), '--domain=default');
   await run(`link update a --url ${url}new`);
-  expect(await importText(file(2), update, '--domain=default')).toMatchObject({ exitCode: 4, out: containing('1 updated') });
+  expect(await importText(file(2), update, '--domain=default')).toMatchObject({
+    exitCode: 4,
+    out: containing('1 updated'),
+  });
 });
 
 test('the rules of a web server update the links of their earlier import', async () => {
@@ -223,13 +226,19 @@ test.each(['disabled', 'banned', 'has_password', 'confirm_visit', 'forward_query
 test('the custom link of a Bitly row gets its clicks, also from a code that had them', async () => {
   const { importText, total } = await startWith();
   await importText(`Bitlink,Long URL,Engagements\nbit.ly/3abc,${url},1500`, '--domain=default');
-  await importText(`Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,bit.ly/launch,${url},1520`, update, '--domain=default');
+  await importText(
+    `Bitlink,Custom Link,Long URL,Engagements\nbit.ly/3abc,bit.ly/launch,${url},1520`,
+    update,
+    '--domain=default',
+  );
   expect([await total('3abc'), await total('launch')]).toEqual([0, 1520]);
 });
 
 test('a custom link without a host is on the host of its row', async () => {
   const { importText, get } = await startWith();
-  expect((await importText(`Bitlink,Custom Link,Long URL\nbit.ly/3abc,launch,${url}`, '--domain=default')).exitCode).toBe(0);
+  expect(
+    (await importText(`Bitlink,Custom Link,Long URL\nbit.ly/3abc,launch,${url}`, '--domain=default')).exitCode,
+  ).toBe(0);
   expect(await Promise.all(['3abc', 'launch'].map(get))).toMatchObject([{ status: 200 }, { status: 200 }]);
 });
 

@@ -150,9 +150,7 @@ export const domainList = command({
 export const domainRemove = command({
   path: ['domain', 'remove'],
   summary: 'Remove a domain; its links are kept',
-  details: [
-    'Its links resolve again if the domain is added again. Its hosts return 404 until they are released.',
-  ],
+  details: ['Its links resolve again if the domain is added again. Its hosts return 404 until they are released.'],
   args: [hostArgument],
   flags: clientFlags,
   run: async ({ flags, args, io }) => {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers all links of an owner, and optionally their shared reports (`shortlink link transfer --from`).
-import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import type { SharedReport } from '@shortlink/client/api.gen.ts';
 import { reportSubject } from '@shortlink/client/shared-reports.ts';
 import { previewOwners, transferOwners } from '@shortlink/client/transfer-owners.ts';
 import type { OwnersPreview } from '@shortlink/client/transfer-owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import { visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import type { Api } from '../../client/api-client.ts';

@@ -42,7 +42,10 @@ export const setCommand = command({
   path: ['key', 'set'],
   alias: ['set'],
   summary: 'Set the value of a key',
-  args: [keyArgument, { name: 'value', verbatim: true, help: 'the value, as text', inputAdvice: 'pass "$(cat)" to store the input' }],
+  args: [
+    keyArgument,
+    { name: 'value', verbatim: true, help: 'the value, as text', inputAdvice: 'pass "$(cat)" to store the input' },
+  ],
   flags: { ttl: ttlFlag, ...mutationFlags, ...kvFlags },
   run: async ({ flags, args, io }) => {
     if (flags.cache !== undefined)

@@ -16,7 +16,16 @@ export const roomPublish = command({
   path: ['room', 'publish'],
   summary: 'Send messages to the current subscribers of a room',
   details: ['Messages are not stored, and a failed request is not retried.'],
-  args: [roomArgument, { name: 'message', help: 'message text', repeated: true, verbatim: true, inputAdvice: 'pass "$(cat)" to publish the input' }],
+  args: [
+    roomArgument,
+    {
+      name: 'message',
+      help: 'message text',
+      repeated: true,
+      verbatim: true,
+      inputAdvice: 'pass "$(cat)" to publish the input',
+    },
+  ],
   flags: roomFlags,
   run: async ({ flags, args, io }) => {
     if (args.message.length === 0) throw new CliError('usage', 'nothing to publish: pass at least one message');

@@ -12,7 +12,13 @@ export const streamRead = command({
   args: [nameArgument],
   flags: {
     from: { ...fromFlag, help: 'Number of the first message. By default, the oldest retained message.' },
-    limit: { kind: 'int', default: 0, min: 0, max: Number.MAX_SAFE_INTEGER, help: 'Maximum number of messages; 0 means unlimited.' },
+    limit: {
+      kind: 'int',
+      default: 0,
+      min: 0,
+      max: Number.MAX_SAFE_INTEGER,
+      help: 'Maximum number of messages; 0 means unlimited.',
+    },
     ...streamFlags,
   },
   run: async ({ flags, args, io }) => {

@@ -24,7 +24,10 @@ export const fromFlag = {
 export const streamAppend = command({
   path: ['stream', 'append'],
   summary: 'Append messages to a stream atomically',
-  args: [nameArgument, { name: 'message', help: 'message text', repeated: true, verbatim: true, inputAdvice: 'use --file - to append it' }],
+  args: [
+    nameArgument,
+    { name: 'message', help: 'message text', repeated: true, verbatim: true, inputAdvice: 'use --file - to append it' },
+  ],
   flags: {
     create: { kind: 'bool', default: false, help: 'Create the stream if it does not exist.' },
     'content-type': {

@@ -58,7 +58,16 @@ export const topicList = command({
 export const topicAppend = command({
   path: ['topic', 'append'],
   summary: 'Append messages atomically to one partition of a topic',
-  args: [topicArgument, { name: 'message', help: 'a JSON value, or text', repeated: true, verbatim: true, inputAdvice: 'pass "$(cat)" to append the input' }],
+  args: [
+    topicArgument,
+    {
+      name: 'message',
+      help: 'a JSON value, or text',
+      repeated: true,
+      verbatim: true,
+      inputAdvice: 'pass "$(cat)" to append the input',
+    },
+  ],
   flags: {
     key: { kind: 'string', verbatim: true, help: 'Messages with the same key go to the same partition.' },
     'content-type': { kind: 'string', default: 'application/json', help: 'Content type of the topic.' },

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
-import { adminToken } from '../../testing/api-fixture.ts';
-import { runCli } from '../../../cli/testing/fake-io.ts';
 import type { Api } from '@shortlink/client';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
+import { runCli } from '../../../cli/testing/fake-io.ts';
 import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
 import { unusedLinks } from '../../../services/analytics/attention/unused-links.ts';
 import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
@@ -14,6 +13,7 @@ import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-par
 import { sweepOldClicks } from '../../../services/analytics/clicks/fold/sweep-old-clicks.ts';
 import { newClickReader } from '../../../services/analytics/clicks/query/click-reader.ts';
 import { storeDailySums } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
+import { adminToken } from '../../testing/api-fixture.ts';
 import { startAttention } from '../../testing/attention-fixture.ts';
 
 const url = 'https://example.com/';
@@ -300,7 +300,11 @@ test('the clicks of imported links are no longer read once the page has its cave
   const { api } = await withManyImported();
   using heads = vi.spyOn(StoredClicks.prototype, 'heads');
   const page = await api.searchLinks({ unusedSince });
-  expect(page).toMatchObject({ links: [{ code: 'old' }], complete: true, unusedCaveat: expect.stringContaining('has no date') });
+  expect(page).toMatchObject({
+    links: [{ code: 'old' }],
+    complete: true,
+    unusedCaveat: expect.stringContaining('has no date'),
+  });
   expect(new Set(heads.mock.calls.flat(2)).size).toBeLessThan(300);
 });
 

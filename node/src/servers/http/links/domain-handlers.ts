@@ -25,7 +25,10 @@ export function domainHandlers(domains: DomainService, shortUrls: ShortUrls): Ha
       describeDomain(describeChange, stored);
       return stored;
     },
-    getDomainUsage: async ({ domain }, { options }) => ({ links: await domains.countLinks(domain, options), retiresHosts: true }),
+    getDomainUsage: async ({ domain }, { options }) => ({
+      links: await domains.countLinks(domain, options),
+      retiresHosts: true,
+    }),
     renameDomain: async ({ domain, body }, { options, describeChange }) => {
       const stored = withoutSite(await domains.rename(domain, body.primaryHost, options));
       describeDomain(describeChange, stored);

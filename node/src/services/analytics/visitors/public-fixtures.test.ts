@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the error rates in docs/reference/visitors.md against public data, which is not in this repository.
-import { exclusions, fetchesCards } from './card-fetchers.ts';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { exclusions, fetchesCards } from './card-fetchers.ts';
 import { referrerHost } from './referrer.ts';
 import { sourceNames, sourceOf } from './sources.ts';
 import { classifyUserAgent } from './user-agent.ts';

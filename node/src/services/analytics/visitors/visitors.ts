@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes the visitor behind a request: person, bot or link preview, device, browser, country and referrer. It needs
 // only the request head and the peer address, so any thread can use it. The result never contains an address.
-import { fetchesCards } from './card-fetchers.ts';
 import type { VisitorTraits } from '@shortlink/common/links/redirect-rules.ts';
 import type { Geolocator } from '../../../ports/geolocator.ts';
+import { fetchesCards } from './card-fetchers.ts';
 import { languageHeaderMaxLength, preferredLanguage } from './language.ts';
 import { referrerHost } from './referrer.ts';
 import { classifyUserAgent, userAgentMaxLength } from './user-agent.ts';

@@ -99,7 +99,11 @@ async function scan(shards: Shards, onRange: (range: LinkRange) => void, options
   return true;
 }
 
-async function query(search: Pick<SearchService, 'links'>, domain: string, options: CallOptions): Promise<number | undefined> {
+async function query(
+  search: Pick<SearchService, 'links'>,
+  domain: string,
+  options: CallOptions,
+): Promise<number | undefined> {
   const counting = { domain, isDomainName: true, includeTotal: true, limit: 1 };
   const { total = Infinity, complete } = await search.links(counting, options);
   return complete && total < limits.searchMaxTotal ? total : undefined;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates and normalizes destination URLs (`links.schemes`, `links.ownHosts` and the host lists).
-import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { aliasUrl, parseLinkUrl } from '@shortlink/common/links/link-aliases.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { describeCharacter } from './describe-character.ts';

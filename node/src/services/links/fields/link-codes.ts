@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Normalizes the codes in requests, and decides which codes new links may have.
-import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { isBasicCode, isHostName, isLinkCode } from '../../../core/links/codes/link-code.ts';
 import { notFound } from '../../shared/result-errors.ts';
 import { describeCharacter } from './describe-character.ts';
