@@ -207,6 +207,11 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     reason: 'the conformance stages read the same third-party data as the unit tests',
   },
   {
+    from: 'tools/gen/card-fetchers.ts',
+    to: 'common/src/testing/conformance-data.ts',
+    reason: 'the card fetchers come from the same third-party list as their tests',
+  },
+  {
     from: 'node/sim/process/sim-codec.ts',
     to: 'node/src/adapters/system/zlib-chunk-codec.ts',
     reason: 'compression and digests are pure functions, and a different codec would produce a different chunk format',
