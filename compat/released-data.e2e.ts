@@ -177,8 +177,8 @@ for (const version of releasesWithBackups) {
     async () => {
       const { data, clockMs, answers, restored = [], restoredEnv } = unpackVolumes(version);
       onTestFinished(() => rmSync(data, { recursive: true }));
-      // The responses were recorded with the audit log off, which was the default.
-      const env = { SHORTLINK_EVENTS_KEEP_DAYS: '0', ...restoredEnv };
+      // Before 0.11, the responses were recorded with the audit log off, which was the default.
+      const env = { ...(!isSince(version, '0.11.0') && { SHORTLINK_EVENTS_KEEP_DAYS: '0' }), ...restoredEnv };
       await using cluster = await restoreBackup(data, clockMs, { env });
       expect(restored).not.toEqual([]);
       // When release 0.3 restores a backup, it omits the cache definitions. The cache list that was recorded after that

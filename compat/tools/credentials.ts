@@ -27,11 +27,13 @@ export interface Person {
 /** Creates people, keys and sessions, and remembers each credential under a name such as `ivy: session`. */
 export class Credentials {
   readonly node: TestNode;
+  readonly #codePrefix: string;
   readonly #all: Credential[] = [];
   readonly #userIds = new Set<string>();
 
-  constructor(node: TestNode) {
+  constructor(node: TestNode, codePrefix: string) {
     this.node = node;
+    this.#codePrefix = codePrefix;
   }
 
   async create<T>(path: string, body: object, headers: Headers = {}): Promise<T> {
@@ -120,7 +122,7 @@ export class Credentials {
   }
 
   async #add(name: string, headers: Headers): Promise<void> {
-    const code = `c1-${this.#all.length}`;
+    const code = `${this.#codePrefix}-${this.#all.length}`;
     const body = { code, url: 'https://example.com/' };
     const { status } = await call(this.node, { method: 'POST', path: '/api/v1/links', headers, body });
     assert.ok(status === 201 || status === 403, `${name}: status ${status}`);

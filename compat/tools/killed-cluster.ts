@@ -9,9 +9,11 @@ import { eventually } from '../../e2e/harness/wait.ts';
 import { get } from './api-requests.ts';
 import { backupEnv, backupName } from './backup.ts';
 import { clusterOf, idOf, makeLeader, post } from './leaders.ts';
+import { raiseLevel } from './levels.ts';
 import { authEnv, openVolumes } from './open-volumes.ts';
 import { send } from './questions.ts';
 import type { Query, SignInUrls } from './questions.ts';
+import { admitsGuests } from './recorded-volumes.ts';
 import { streamsReady } from './streams-ready.ts';
 import { writeAttention, writeBrandedReport, writeRenamedAccount } from './write-attention.ts';
 import {
@@ -23,6 +25,13 @@ import {
 import { writeCampaign, writeRestrictions, writeScimUsers, writeSharedClicks } from './write-campaigns.ts';
 import { writeFeatures } from './write-features.ts';
 import { writeAliasAndReset, writeFormerPeople, writeHosts } from './write-identities.ts';
+import {
+  writeBoundKeys,
+  writeCardAndLimit,
+  writeClickEvents,
+  writeExternalIds,
+  writeOutage,
+} from './write-integrations.ts';
 import { invitedAccounts, writeImportUpdates, writeInvitations } from './write-invitations.ts';
 import { Writer } from './write-links.ts';
 import {
@@ -70,9 +79,15 @@ interface ShardChunks {
   readonly generations: readonly { readonly state: string }[];
 }
 
-/** Forms a cluster, writes to it, splits a shard and creates a backup. Returns queries for the data in the backup. */
+/**
+ * Forms a cluster, writes to it, splits a shard and creates a backup. Returns queries for the data in the backup.
+ * @param founder the `shortlink` program that forms the cluster and writes the first people and keys
+ * @param level the feature level of the release
+ */
 export async function formWithBackup(
   location: ClusterLocation,
+  founder: string,
+  level: number,
 ): Promise<{ readonly queries: readonly Query[]; readonly signIn: SignInUrls }> {
   mkdirSync(location.data);
   const { data, basePort } = location;
@@ -86,20 +101,24 @@ export async function formWithBackup(
     ...backupEnv(data),
     ...authEnv(data),
     ...signInEnv(data, signIn),
+    ...admitsGuests,
     SHORTLINK_CLICKS_FOLD_MS: '1000',
   };
-  const cluster = await TestCluster.start({ ...location, nodes: nodeCount, shards: 2, set: settings, env });
+  const queries = await writeUnmigratedPeople({ ...location, program: founder }, env);
+  const cluster = await TestCluster.open({ ...location, nodes: nodeCount, env });
   try {
+    await raiseLevel(cluster.nodes, level);
     const node = cluster.node(0);
-    const queries: Query[] = [...auditQueries(1), ...auditQueries(2)];
-    for (const write of [writeFallback, writeWebhook, writeUsers, writeOwnership, writeFeatures, writeApiKeys])
+    queries.push(...auditQueries(1), ...auditQueries(2));
+    for (const write of [writeFallback, writeWebhook, writeOwnership, writeFeatures, writeApiKeys])
       queries.push(...(await write(node, 1)));
     for (const write of [writeRestrictions, writeCampaign, writeRedirectSettings, writeBlockCauses])
       queries.push(...(await write(node)));
-    for (const write of [writeInvitations, writeImportUpdates, writeFormerPeople, writeHosts, writeAliasAndReset])
-      queries.push(...(await write(node)));
+    for (const write of [writeImportUpdates, writeHosts, writeAliasAndReset]) queries.push(...(await write(node)));
     for (const write of [writeAttention, writeBrandedReport, writeRenamedAccount]) queries.push(...(await write(node)));
-    for (const write of [writeScriptRequests, writeAliasRecords, writeLimitedReport, writePeople])
+    for (const write of [writeScriptRequests, writeAliasRecords, writeLimitedReport])
+      queries.push(...(await write(node)));
+    for (const write of [writeExternalIds, writeCardAndLimit, writeClickEvents, writeOutage, writeBoundKeys])
       queries.push(...(await write(node)));
     await writeScimUsers(node);
     await writeScimGroup(node);
@@ -115,6 +134,19 @@ export async function formWithBackup(
     await send(node, { method: 'PUT', path: '/api/v1/teams/sales-3', body: { groups: ['sales'] } });
     await createBackup(node);
     return { queries, signIn };
+  } finally {
+    await cluster.stop();
+  }
+}
+
+/** Forms the cluster, and writes the people and keys that the recorded release then migrates. */
+async function writeUnmigratedPeople(location: ClusterLocation, env: Record<string, string>): Promise<Query[]> {
+  const cluster = await TestCluster.start({ ...location, nodes: nodeCount, shards: 2, set: settings, env });
+  try {
+    const queries: Query[] = [];
+    for (const write of [writeUsers, writeInvitations, writeFormerPeople, writePeople])
+      queries.push(...(await write(cluster.node(0))));
+    return queries;
   } finally {
     await cluster.stop();
   }

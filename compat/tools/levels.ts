@@ -6,11 +6,11 @@ import type { TestNode } from '../../e2e/harness/test-node.ts';
 import { eventually } from '../../e2e/harness/wait.ts';
 import { post } from './leaders.ts';
 
-/** Raises the cluster to the newest feature level, and waits until every node reports it. */
-export async function raiseLevel(nodes: readonly TestNode[]): Promise<void> {
+/** Raises the cluster to a feature level, and waits until every node reports it. */
+export async function raiseLevel(nodes: readonly TestNode[], level = newestLevel): Promise<void> {
   const node = defined(nodes[0], 'a node');
   const raise = async (): Promise<boolean> => {
-    const raised = post(node, 'level:raise', { level: newestLevel });
+    const raised = post(node, 'level:raise', { level });
     return raised.then(
       () => true,
       () => false,
@@ -18,7 +18,7 @@ export async function raiseLevel(nodes: readonly TestNode[]): Promise<void> {
   };
   // The command is rejected until all nodes have reported their supported levels to the meta group leader.
   await eventually('the level:raise command to be accepted', raise);
-  await waitForLevel(nodes, newestLevel);
+  await waitForLevel(nodes, level);
 }
 
 /** Waits until each node reports that the cluster is at exactly this feature level. The nodes need not be ready. */

@@ -10,8 +10,9 @@ import { formWithBackup, killWhileJoint, killWhileMerging } from './killed-clust
 import { openVolumes } from './open-volumes.ts';
 import { runQueries } from './questions.ts';
 import type { QueryResult, Query, SignInUrls } from './questions.ts';
+import { admitsGuests } from './recorded-volumes.ts';
 import { releasedTree } from './released-tree.ts';
-import { commitOf, isReleased } from './releases.ts';
+import { commitOf, isReleased, levelOf } from './releases.ts';
 import { readVolume } from './volume-facts.ts';
 import type { ReplicaFacts } from './volume-facts.ts';
 import { signInEnv } from './write-ownership.ts';
@@ -36,12 +37,20 @@ const tree = await releasedTree(commit);
 if ('missing' in tree) throw new Error(tree.missing);
 const { path: treePath } = tree;
 const program = join(treePath, 'node', 'bin', 'shortlink');
+// This is the last release that creates keys which name a person without belonging to one.
+const founderTree = await releasedTree(commitOf('0.10.0'));
+if ('missing' in founderTree) throw new Error(founderTree.missing);
+const founder = join(founderTree.path, 'node', 'bin', 'shortlink');
 const basePort = await freeBasePort(5);
 const scratch = mkdtempSync(join(tmpdir(), 'shortlink-compat-'));
 
 try {
   const formed = join(scratch, 'formed');
-  const { queries: backedUp, signIn } = await formWithBackup({ program, data: formed, basePort });
+  const { queries: backedUp, signIn } = await formWithBackup(
+    { program, data: formed, basePort },
+    founder,
+    levelOf(version),
+  );
   const formedStates = (await factsOf(formed)).flat().flatMap(({ caughtIn }) => caughtIn);
   if (!formedStates.includes('folded')) throw new Error('the volumes contain no folded clicks');
   const merging = join(scratch, 'merging');
@@ -98,7 +107,7 @@ async function keep(data: string, directory: string, { queries, backedUp, signIn
   packDirectory(data, [...volumes, 'objects', backupDirectory], join(directory, 'data.tar.zst'));
   // Record the responses of the release itself.
   const clockMs = Date.now();
-  const env = signInEnv(data, signIn);
+  const env = { ...signInEnv(data, signIn), ...admitsGuests };
   await using copy = await restoreBackup(data, clockMs, { program, env });
   const restored = await runQueries({ nodes: copy.nodes, program }, backedUp);
   await using cluster = await openVolumes(

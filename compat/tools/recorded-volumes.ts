@@ -13,7 +13,7 @@ import { signInEnv } from './write-ownership.ts';
 export const defaultChunkRate = { SHORTLINK_CHUNKS_BYTES_PER_SECOND: '33554432' } as const;
 
 /** The upgrade step of a cluster that has both a provider and invited people. */
-const admitsGuests = { SHORTLINK_AUTH_INVITATIONS: 'true' } as const;
+export const admitsGuests = { SHORTLINK_AUTH_INVITATIONS: 'true' } as const;
 
 export interface RecordedVolumes extends RecordedResponses {
   /** Unlike `answers`, this includes those that the migration of keys changes. */

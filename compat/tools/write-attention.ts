@@ -26,7 +26,7 @@ export async function writeAttention(node: TestNode): Promise<Query[]> {
   for (const [code, count] of Object.entries(failedVisits))
     for (let i = 0; i < count; i++) await visit(node, { visit: code, headers: { 'user-agent': userAgents.iPhone } });
   const isCounted = async (): Promise<boolean> => {
-    const { entries } = (await send(node, get('attention?limit=4'))) as Api.AttentionList;
+    const { entries } = (await send(node, get('attention?limit=4&view=all'))) as Api.AttentionList;
     return entries.map(({ visitors }) => visitors).join() === [...Object.values(failedVisits), deadLinkClicks].join();
   };
   await eventually('the failed visits to be stored', isCounted, 60_000);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes every kind of person and key. Each function also names the credentials that must be rejected afterwards.
+// Writes every kind of person and key on release 0.10. Each function also names the credentials that must be rejected afterwards.
 import type { Api } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
 import { createManagedKey } from '../../e2e/harness/managed-data.ts';
@@ -28,12 +28,13 @@ export const peopleAccounts = {
   max: account('max'),
   ken: account('ken'),
   dot: account('dot'),
+  ben: account('ben'),
 };
 
 const scimUsers = '/scim/v2/Users';
 
 export async function writePeople(node: TestNode): Promise<Query[]> {
-  const all = new Credentials(node);
+  const all = new Credentials(node, 'c1');
   const rejected: RegExp[] = [];
   const writers = [writeActive, writeChangedRoles, writeDisabled, writeDeactivated, writeMergedAndDeleted];
   for (const write of [...writers, writeKeyHolders, writeServiceKeys]) rejected.push(...(await write(all)));

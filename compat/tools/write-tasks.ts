@@ -22,7 +22,7 @@ export async function writeScriptRequests(node: TestNode): Promise<Query[]> {
       await visit(node, { visit: code, headers: { 'user-agent': i < browsers ? userAgents.iPhone : 'curl/8.5.0' } });
   }
   const areCounted = async (): Promise<boolean> => {
-    const { entries } = (await send(node, get('attention'))) as Api.AttentionList;
+    const { entries } = (await send(node, get('attention?view=all'))) as Api.AttentionList;
     return unknownCodes.every(({ code, browsers, scripts }) =>
       entries.some((entry) => entry.code === code && entry.visitors === browsers + scripts),
     );
