@@ -114,7 +114,8 @@ it(
 
     const joining = await cluster.addNode();
     joining.start({ ...tlsFor('localhost'), SHORTLINK_PEER_ADVERTISE: `localhost:${joining.peerPort}` });
-    await expect.poll(() => joining.log, { timeout: retryMs }).toContain('tls.peer.allowedNames');
+    const waitingFor = async (): Promise<string | null | undefined> => (await joining.health())?.waitingFor;
+    await expect.poll(waitingFor, { timeout: retryMs }).toContain('tls.peer.allowedNames');
     expect((await clusterOf(cluster.node(0))).nodes).toHaveLength(2);
     for (const node of members) await restart(node, shortlink, { SHORTLINK_TLS_PEER_ALLOWED_NAMES: 'localhost' });
     await cluster.ready();
