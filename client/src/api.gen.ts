@@ -418,7 +418,7 @@ export interface Methods {
     /** The cursor returned with the previous page. */
     readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<ClickExportPage>;
-  /** Add past visits to a link. Visits are classified like live ones, and count towards their rule or the current URL of the link. A retry with the same idempotency key does not count them again. */
+  /** Add past visits to links. Visits are classified like live ones, and count towards their rule or the current URL of the link, which may have expired. Clicks from before the last change of a link replace their part of its imported total. A retry with the same idempotency key does not count them again. */
   readonly importClicks: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<ClickImport>;
@@ -1735,7 +1735,8 @@ export interface ClickExportPage {
 }
 
 export interface ClickImport {
-  readonly code: string;
+  /** The link of the visits that name none. */
+  readonly code?: string;
   readonly visits: ReadonlyArray<ImportedVisits>;
 }
 
@@ -2315,7 +2316,7 @@ export interface ExportedLink {
   readonly usedVisits?: number;
   /** True if an administrator has blocked the link, which also disables it. */
   readonly blocked?: boolean;
-  /** Present if only the tombstone of the link remains. */
+  /** Present if the link was removed. Its import reserves the code, and an update also removes the link here. */
   readonly removalReason?: "deleted" | "expired";
   readonly removedAt?: string;
   /** The recorded versions, newest first. */
@@ -2540,8 +2541,8 @@ export interface HotKey {
 }
 
 export interface ImportResult {
-  /** created: the link was created. exists: visitors already get what the row describes, apart from restrictions that were added here. renamed: the code was in use, and the link was created with another. updated: with onConflict update, the link was changed. restored: with onConflict update, the deleted link was restored with the fields of the row. conflict: visitors of the code get something else. skipped: the link has expired, and has no code. invalid: a field was rejected. */
-  readonly status: "created" | "exists" | "renamed" | "updated" | "restored" | "conflict" | "skipped" | "invalid";
+  /** created: the link was created, or the code of a removed link was reserved. exists: visitors already get what the row describes, apart from restrictions that were added here. renamed: the code was in use, and the link was created with another. updated: with onConflict update, the link was changed. restored: with onConflict update, the deleted link was restored with the fields of the row. deleted: with onConflict update, the link was moved to the trash. conflict: visitors of the code get something else. skipped: the link was removed, and has no code to reserve. invalid: a field was rejected. */
+  readonly status: "created" | "exists" | "renamed" | "updated" | "restored" | "deleted" | "conflict" | "skipped" | "invalid";
   readonly code?: string;
   readonly message?: string;
   /** The fields that an update changes, or that cause a conflict. */
@@ -2559,7 +2560,7 @@ export interface ImportResults {
 }
 
 export interface ImportedLink {
-  /** If omitted, it is derived from the other fields, so a repeated import finds the link. */
+  /** If omitted, externalId names the link. A new link then gets a code that is derived from the other fields, so a repeated import finds it. */
   readonly code?: string;
   readonly domain?: string;
   readonly creatorId?: string;
@@ -2611,7 +2612,7 @@ export interface ImportedLink {
   readonly usedVisits?: number;
   /** True if an administrator has blocked the link, which also disables it. */
   readonly blocked?: boolean;
-  /** Present if only the tombstone of the link remains. */
+  /** Present if the link was removed. Its import reserves the code, and an update also removes the link here. */
   readonly removalReason?: "deleted" | "expired";
   readonly removedAt?: string;
   /** The recorded versions, newest first. */
@@ -2668,6 +2669,8 @@ export interface ImportedVersion {
 }
 
 export interface ImportedVisits {
+  /** The link that was visited, if it is not that of the request. */
+  readonly code?: string;
   /** A date or an RFC 3339 timestamp. */
   readonly at: string;
   readonly count?: number;
@@ -2970,7 +2973,7 @@ export interface LinkHistory {
 
 export interface LinkImport {
   readonly links: ReadonlyArray<ImportedLink>;
-  /** skip: report the link and continue (default). fail: report the link and ignore all later ones. rename: append a suffix to the code. update: change or restore the link, unless it is blocked or purged. */
+  /** skip: report the link and continue (default). fail: report the link and ignore all later ones. rename: append a suffix to the code. update: change, delete or restore the link, unless it is blocked or purged. */
   readonly onConflict?: "skip" | "fail" | "rename" | "update";
   /** A restriction that was added here, such as an expiry that the row lacks, is a conflict too. */
   readonly strict?: boolean;

@@ -81,7 +81,7 @@ export class EveryKind {
       assert.deepEqual(await collect(client.stream(`{r}.${tier}`).read()), [largeText]);
       const code = `imported-${tier}`;
       const [{ createdAt }, { total }] = await Promise.all([api.getLink({ code }), api.getClicks({ code })]);
-      assert.deepEqual({ createdAt, clicks: total - visits.count }, origin);
+      assert.deepEqual({ createdAt, clicks: total }, origin);
       assert.equal(
         (await api.getClicks({ code, from: visits.at, to: visits.at, country: ['DE'] })).period.clicks,
         visits.count,

@@ -8,7 +8,7 @@ const url = 'https://example.com/a?b=1,2';
 const matching = (text: string) => expect.stringContaining(text) as string;
 
 describe('exports of other shorteners', () => {
-  test('a Bitly import keeps both codes of a row, reads dates as month-first and skips deleted links', async () => {
+  test('a Bitly import keeps both codes of a row, reads dates as month-first and keeps the codes of deleted links', async () => {
     const csv = `Link,Custom Link,Date Created,Title,Destination URL,,Engagements Max History (1/1/2020 - 2/2/2026),Status
 bit.ly/3abc,https://go.example.com/tea,3/4/2024,Tea,"${url}",,12,Active
 bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
@@ -16,7 +16,7 @@ bit.ly/3old,,3/5/2024,Old,https://example.com/old,,1,Deleted`;
     expect(await read(csv)).toEqual([
       { ...link, code: '3abc', clicks: 0 },
       { ...link, code: 'tea', clicks: 12 },
-      '3 skipped: the link is deleted',
+      { code: '3old', createdAt: '2024-03-05T00:00:00.000Z', removalReason: 'deleted' },
     ]);
   });
 

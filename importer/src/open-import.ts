@@ -14,14 +14,13 @@ import { listsOf, parseJson, parseToml, parseYaml, tomlDocument, yamlMaxBytes } 
 import type { Document } from './formats/documents.ts';
 import { UnreadListError } from './formats/json-entries.ts';
 import { entriesInLine, jsonLayout, jsonRows } from './formats/json-rows.ts';
-import { Pages, pagesAdvice } from './formats/pages.ts';
+import { Pages } from './formats/pages.ts';
 import { readSqlDump } from './formats/sql-dump.ts';
 import { chooseSeparator, findLayout, headRows, rowsOfTable, score } from './formats/table.ts';
 import type { Layout, Reading } from './formats/table.ts';
 import { readSheets } from './formats/workbook.ts';
 import { checkTextSize } from './model/bounds.ts';
 import { flatMapped } from './model/flat-mapped.ts';
-import { normalizeHeading } from './model/headings.ts';
 import { advised } from './model/messages.ts';
 import type { Message } from './model/messages.ts';
 import { excerpt, ImportError, jsonLineMaxLength, Notices, rowMaxLength, separators } from './model/source.ts';
@@ -35,7 +34,7 @@ import type {
   Separator,
   SourceRow,
 } from './model/source.ts';
-import { encodingOf, readLines, readText, readWholeText, tooLong } from './model/text.ts';
+import { checkEncoding, encodingOf, readLines, readText, readWholeText, tooLong } from './model/text.ts';
 import type { Line } from './model/text.ts';
 import { isFromProduct, productOf } from './products/products.ts';
 import type { LinkRow, RowContext } from './rows/link-rows.ts';
@@ -101,11 +100,12 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
   const notices = new Notices();
   const { format, layout, table, sheets, error, rows, ...parsed } = await parse({ file, options, notices });
   const headings = layout?.headings ?? [];
-  const product = productOf(headings, options);
+  const product = productOf(headings, options, layout?.sample);
+  notices.translatedHeadings = product.translatedHeadings ?? [];
   const translate = product.translate ?? parsed.translate;
   for (const notice of [...product.notices, ...(layout ? inferenceNotices(layout) : [])]) notices.add(notice);
   for (const heading of (layout?.unused ?? []).map(({ index }) => headings[index]))
-    if (heading && product.translatedHeadings?.includes(normalizeHeading(heading)) !== true) notices.ignore(heading);
+    if (heading) notices.ignore(heading);
   const zoneOf = zonesOf(format, options, notices);
   const lostStatuses = new Set<number>();
   let scanned: Promise<DateOrder | undefined> | undefined;
@@ -122,17 +122,13 @@ export async function openImport(file: ImportFile, options: ReadOptions & Parser
       isFromProduct: format === 'sql' || isFromProduct(headings, options),
     };
     const checkWildcards = tableWildcards();
-    let count = 0;
     for await (const batch of rows(counted(file, onRead))) {
-      count += batch.length;
       if (context.dateOrder === undefined && batch.some(hasAmbiguousDate))
         context.dateOrder = (await (scanned ??= scanDateOrder(rows(file)))) ?? product.dateOrder;
       yield flatMapped(batch, (row) =>
-        linksWithFallback(withSubpaths(checkWildcards(translate?.(row, options, headings) ?? row)), context),
+        linksWithFallback(withSubpaths(checkWildcards(translate?.(row, options) ?? row)), context),
       );
     }
-    if (format === 'json' && count === product.pageSize)
-      notices.add(`the file may be incomplete: it has ${count} links, which is one page of the API; ${pagesAdvice}`);
   }
   const allNotices = (): readonly Message[] => [...statusNotices(lostStatuses), ...notices.list()];
   return {
@@ -168,7 +164,7 @@ async function parse(context: Context): Promise<Parsed> {
   if (what !== undefined) throw new ImportError(`the file is ${what}`);
   if (startsWith([0x50, 0x4b, 3, 4]) || options.format === 'xlsx') return parseWorkbook(context);
 
-  const encoding = await encodingOf(file, start, options.encoding);
+  const encoding = encodingOf(start, options.encoding);
   const head: Line[] = [];
   let length = 0;
   for await (const lines of readLines(readText(file, encoding), jsonLineMaxLength)) {
@@ -179,6 +175,8 @@ async function parse(context: Context): Promise<Parsed> {
   if (head.length < headLines && head.every(({ text }) => text?.trim() === ''))
     throw new ImportError('the file is empty');
   const format = formatOf(options.format, file.name, head);
+  // Other tables of a dump can have binary columns. A link with invalid bytes is rejected as it is read.
+  if (options.encoding === undefined && format !== 'sql') await checkEncoding(file, encoding);
   return parseText(format, { ...context, encoding, head }).catch((error: unknown) => {
     if (!(error instanceof UnreadListError)) throw error;
     return { format, error, sheets: { names: error.names, chosen: '' }, rows: () => [] };

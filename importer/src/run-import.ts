@@ -11,6 +11,7 @@ import type { ReadOptions } from './model/source.ts';
 import { Aliases, linkFinder, targetOf, withoutCopiedOptions } from './rows/aliases.ts';
 import type { Target } from './rows/aliases.ts';
 import { sendAll } from './rows/batches.ts';
+import { withDeletionsResolved } from './rows/deleted-rows.ts';
 import { DomainChoice } from './rows/link-domains.ts';
 import type { LinkRow } from './rows/link-rows.ts';
 import { sendWithFallback } from './rows/path-fallback.ts';
@@ -50,6 +51,8 @@ export interface ImportOptions {
   /** The host names that a dry run treats as configured domains. */
   readonly plannedDomains?: readonly string[] | undefined;
   readonly readOptions?: ReadOptions | undefined;
+  /** Reads the rows from the start, to compare them with each other. */
+  readonly reread?: (() => AsyncIterable<readonly LinkRow[]>) | undefined;
   /** The host of the default domain, in case the node does not know it. */
   readonly defaultHost?: string | undefined;
   readonly wording: Wording;
@@ -93,6 +96,7 @@ export const noCounts: Readonly<ImportSummary['counts']> = {
   created: 0,
   updated: 0,
   restored: 0,
+  deleted: 0,
   exists: 0,
   renamed: 0,
   conflict: 0,
@@ -158,7 +162,8 @@ export async function runImport(
     }
     await onBatch(reports, summary);
   };
-  await sendAll(rows, summary, async (batch) => {
+  const resolved = options.reread ? withDeletionsResolved(rows, options.reread, (row) => inDomain(row, domains)) : rows;
+  await sendAll(resolved, summary, async (batch) => {
     const placed = batch.map((row) => inDomain(row, domains));
     const checked = options.domain === undefined ? rejectUnknownHosts(placed, rejectedHosts) : placed;
     const ready = checked.filter((row) => !aliases.hold(row));
@@ -271,9 +276,10 @@ function tally(summary: ImportSummary, row: LinkRow, result: ImportResult, { kee
   if (status === 'conflict' && differences.length > 0) summary.differing = (summary.differing ?? 0) + 1;
   if (reason === 'editedHere' && code !== undefined) summary.editedHere = withCode(summary.editedHere, code);
   if (leftBehind !== undefined) summary.leftBehind = withCode(summary.leftBehind, leftBehind);
-  if ((status === 'created' || status === 'renamed') && row.link?.creatorId === undefined) summary.unowned++;
+  const { source, url, creatorId } = row.link ?? {};
+  const isUnowned = url !== undefined && creatorId === undefined;
+  if ((status === 'created' || status === 'renamed') && isUnowned) summary.unowned++;
   if (status === 'updated' && reason === 'editedHere' && keepEdits !== false) summary.partlyApplied++;
-  const { source } = row.link ?? {};
   if ((status === 'exists' || status === 'updated') && source?.keepsCounts === true && source.isExport !== true)
     summary.hasIgnoredTotals = true;
   if (status !== 'updated' && status !== 'restored') return;
@@ -291,7 +297,7 @@ function listed({ count, first }: SomeCodes): string {
 
 /** Summarizes an update, because one changed restriction is easily overlooked among thousands of rows. */
 export function changeNotices(
-  { changes, editedHere, leftBehind }: ImportSummary,
+  { counts, changes, editedHere, leftBehind }: ImportSummary,
   keepEdits?: boolean,
 ): readonly Message[] {
   const fields = Array.from(changes, ([field, count]) => `${field} (${count})`);
@@ -304,6 +310,7 @@ export function changeNotices(
     fields.length === 0
       ? undefined
       : { text: `the file changes these fields of existing links: ${fields.join(', ')}`, fields: [...changes.keys()] },
+    counts.deleted === 0 ? undefined : `the file moves existing links to the trash (${counts.deleted})`,
     leftBehind &&
       `an earlier import left links with the same codes on the default domain ${listed(leftBehind)}; delete them if they were a trial`,
   ].filter((notice) => notice !== undefined);
@@ -321,7 +328,8 @@ function asIfWritten(
   result: ImportResult,
   { onConflict }: ImportOptions,
 ): ImportResult {
-  if (!['created', 'updated', 'restored'].includes(result.status) || result.code === undefined) return result;
+  if (!['created', 'updated', 'restored', 'deleted'].includes(result.status) || result.code === undefined)
+    return result;
   const behavior = behaviorOf(link);
   const earlier = planned.get(result.code);
   if (earlier === undefined && planned.size < rememberedMax) planned.set(result.code, { ...targetOf(link), behavior });
@@ -362,7 +370,7 @@ function reportOf(
   if (row.link !== undefined && result.message === undefined && warnings.length + guesses.length === 0)
     return undefined;
   const own = row.link === undefined ? row.message : messageOf(result, row.link);
-  const message = describe([own, status === 'exists' ? [] : warnings, guesses], wording);
+  const message = describe([own, status === 'exists' || status === 'deleted' ? [] : warnings, guesses], wording);
   if (message === '') return undefined;
   const marks = { ...(reason === 'editedHere' && { editedHere: true as const }), ...(leftBehind && { leftBehind }) };
   return { line: row.line, status, code: code ?? row.link?.code, message, ...marks };

@@ -48,7 +48,7 @@ test.each([
 });
 
 test.each([
-  ['the link is expired', `code,url,status\na,${url},active\nb,${url},expired\n`],
+  ['the status 404 is not a redirect', `code,url,status\na,${url},active\nb,${url},404\n`],
   ['the destination has a damaged character', `code,url\na,${url}\nb,${url}\uFFFD\n`],
   ['is the root of its domain', `code,url\na,${url}\n/,${url}\n`],
   ['may restrict', `code,url,match_type\na,${url},url\nb,${url},login\n`],

@@ -12,6 +12,7 @@ const importMaxEntries = 1000;
 
 const importedVisits = z
   .strictObject({
+    code: z.string().optional().describe('The link that was visited, if it is not that of the request.'),
     at: dayOrTime.describe('A date or an RFC 3339 timestamp.'),
     count: positive.max(1e9).default(1),
     userAgent: z.string().max(8192).default(''),
@@ -290,12 +291,15 @@ export const clickOperations = {
     method: 'POST',
     path: '/api/v1/clicks:import',
     tag: 'links',
-    summary: 'Add past visits to a link',
+    summary: 'Add past visits to links',
     description:
-      'Visits are classified like live ones, and count towards their rule or the current URL of the link. A retry with the same idempotency key does not count them again.',
+      'Visits are classified like live ones, and count towards their rule or the current URL of the link, which may have expired. Clicks from before the last change of a link replace their part of its imported total. A retry with the same idempotency key does not count them again.',
     headers: ['idempotencyKey'],
     body: z
-      .strictObject({ code: z.string(), visits: boundedArray(importedVisits, importMaxEntries) })
+      .strictObject({
+        code: z.string().optional().describe('The link of the visits that name none.'),
+        visits: boundedArray(importedVisits, importMaxEntries),
+      })
       .meta({ id: 'ClickImport' }),
     response: {
       status: 200,
@@ -306,7 +310,7 @@ export const clickOperations = {
         })
         .meta({ id: 'ClickImportResult' }),
     },
-    errors: ['notFound', 'gone', 'preconditionFailed'],
+    errors: ['notFound', 'gone', 'linkBlocked', 'preconditionFailed'],
     access: 'admin',
   }),
 };

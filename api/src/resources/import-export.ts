@@ -25,7 +25,7 @@ const action = z.enum(['created', 'updated', 'deleted', 'expired', 'restored']);
 const removalReason = z
   .enum(['deleted', 'expired'])
   .optional()
-  .describe('Present if only the tombstone of the link remains.');
+  .describe('Present if the link was removed. Its import reserves the code, and an update also removes the link here.');
 const url = link.shape.url.optional().describe('Absent if the link was removed.');
 const history = <Version extends z.ZodType>(version: Version) =>
   boundedArray(version, limits.historyMaxVersions).optional().describe('The recorded versions, newest first.');
@@ -85,7 +85,9 @@ export const importedLink = z
   .strictObject({
     code: linkCode
       .optional()
-      .describe('If omitted, it is derived from the other fields, so a repeated import finds the link.'),
+      .describe(
+        'If omitted, externalId names the link. A new link then gets a code that is derived from the other fields, so a repeated import finds it.',
+      ),
     domain: z.string().optional(),
     creatorId: creatorId.optional(),
     createdAt: timestampMs.optional(),
@@ -103,13 +105,14 @@ export const importedLink = z
 const importResult = z
   .object({
     status: describedEnum({
-      created: 'the link was created',
+      created: 'the link was created, or the code of a removed link was reserved',
       exists: 'visitors already get what the row describes, apart from restrictions that were added here',
       renamed: 'the code was in use, and the link was created with another',
       updated: 'with onConflict update, the link was changed',
       restored: 'with onConflict update, the deleted link was restored with the fields of the row',
+      deleted: 'with onConflict update, the link was moved to the trash',
       conflict: 'visitors of the code get something else',
-      skipped: 'the link has expired, and has no code',
+      skipped: 'the link was removed, and has no code to reserve',
       invalid: 'a field was rejected',
     }),
     code: linkCode.optional(),
@@ -171,7 +174,7 @@ export const importExportOperations = {
           skip: 'report the link and continue (default)',
           fail: 'report the link and ignore all later ones',
           rename: 'append a suffix to the code',
-          update: 'change or restore the link, unless it is blocked or purged',
+          update: 'change, delete or restore the link, unless it is blocked or purged',
         }).optional(),
         strict: z
           .boolean()

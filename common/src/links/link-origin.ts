@@ -2,6 +2,9 @@
 // An imported link keeps its original timestamps and click total in the `origin` attribute. The link's own
 // `createdAtMs` and `updatedAtMs` are set to the time of the import, because listings require these timestamps to
 // increase monotonically.
+//
+// Visits that are imported later replace their part of the total. The attribute then holds the rest, and also the number
+// of those clicks, so that an update with a new total can subtract them.
 
 export interface LinkOrigin {
   readonly createdAtMs?: number | undefined;
@@ -20,6 +23,17 @@ export function encodeOrigin({ createdAtMs, updatedAtMs, clicks = 0 }: LinkOrigi
   return `${createdAtMs},${clicks}${updatedAtMs === undefined ? '' : `,${Math.max(0, updatedAtMs - createdAtMs)}`}`;
 }
 
+interface OriginChanges extends Omit<LinkOrigin, 'updatedAtMs'> {
+  readonly dated?: number;
+}
+
+/** Returns the attribute for a new version of a link, which has its own modification time. */
+export function changedOrigin(link: StoredLink, changes: OriginChanges): string | undefined {
+  const { createdAtMs = originalCreationMs(link), clicks = importedClicks(link), dated = datedClicks(link) } = changes;
+  const original = createdAtMs === link.createdAtMs ? undefined : createdAtMs;
+  return dated === 0 ? encodeOrigin({ createdAtMs: original, clicks }) : `${original ?? ''},${clicks},,${dated}`;
+}
+
 /** Returns the creation time that clients see. */
 export function originalCreationMs(link: StoredLink): number {
   const time = originField(link, 0) ?? '';
@@ -32,13 +46,18 @@ export function originalCreationMs(link: StoredLink): number {
  */
 export function originalUpdateMs(link: StoredLink & { readonly updatedAtMs: number }): number {
   const ageMs = link.updatedAtMs === link.createdAtMs ? originField(link, 2) : undefined;
-  return ageMs === undefined ? link.updatedAtMs : originalCreationMs(link) + Number(ageMs);
+  return ageMs ? originalCreationMs(link) + Number(ageMs) : link.updatedAtMs;
 }
 
 /** A link has no imported total once its clicks were reset, so repeating its import does not undo the reset. */
 export function importedClicks(link: Pick<StoredLink, 'origin' | 'resetRevision'>): number {
   if (link.resetRevision !== undefined) return 0;
   return Number(originField(link, 1) ?? 0);
+}
+
+/** Returns the clicks that were imported as visits, and that any total from the old system includes. */
+export function datedClicks(link: Pick<StoredLink, 'origin'>): number {
+  return Number(originField(link, 3) ?? 0);
 }
 
 /** Returns one of the comma-separated fields. `split` is several times slower, and bulk work reads them for each link. */

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { TextDecoder } from '@exodus/bytes/encoding-browser.js';
 import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
 /** Decodes text as UTF-8, unless a byte order mark declares UTF-16, and removes the mark. Invalid bytes become U+FFFD. */

@@ -27,6 +27,10 @@ const templates = {
     deleteLink link=menu; createWithId path=7 in=transaction via=*; changeId link=7 id=none via=*
     restoreLink link=menu; addAlias link=sale path=007; purgeOwn link=sale dryRun=yes via=*; purgeOwn link=sale via=*
     purgeOwn link=menu by=tag via=*`,
+  moves: `
+    createWithId; createLink path=sale; addAlias link=sale path=007; catchUp link=menu by=id change=recreate overwrite=yes
+    catchUp link=menu by=id change=expire; catchUp link=sale change=recreate overwrite=yes; catchUp link=sale
+    restoreLink link=sale; catchUp link=menu by=id`,
   people: `
     invite via=*; importForPerson; addClicks; changeRole role=editor via=*; joinTeam via=*; leaveTeam via=*
     deleteTeam via=*; setTeam via=*; personalKey; keySession; signedToken; revokeToken

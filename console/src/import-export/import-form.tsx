@@ -156,12 +156,16 @@ function Outcome({ session }: Props): VNode {
   );
 }
 
-function changesOf({ counts: { created, updated, restored }, isDryRun }: ImportSession['run']): readonly string[] {
-  if (updated + restored === 0) return [];
+function changesOf({
+  counts: { created, updated, restored, deleted },
+  isDryRun,
+}: ImportSession['run']): readonly string[] {
+  if (updated + restored + deleted === 0) return [];
   const parts = [
     ['New', created],
     [isDryRun ? 'To update' : 'Updated', updated],
     [isDryRun ? 'To restore' : 'Restored', restored],
+    [isDryRun ? 'To move to the trash' : 'Moved to the trash', deleted],
   ] as const;
   return parts.filter(([, count]) => count > 0).map(([label, count]) => `${label}: ${plural(count, 'link')}.`);
 }
@@ -222,7 +226,11 @@ function ImportButton({ session: { run } }: Props): VNode {
   );
 }
 
-const plannedLabels: Partial<Record<RowReport['status'], string>> = { updated: 'To update', restored: 'To restore' };
+const plannedLabels: Partial<Record<RowReport['status'], string>> = {
+  updated: 'To update',
+  restored: 'To restore',
+  deleted: 'To delete',
+};
 
 function Report({ session: { run } }: Props): VNode {
   const { reports, isDryRun } = run;

@@ -93,8 +93,8 @@ const started = {
 let current = new AbortController();
 let isStopRequested = false;
 
-export const written = ({ created, renamed, updated, restored }: Counts): number =>
-  created + renamed + updated + restored;
+export const written = ({ created, renamed, updated, restored, deleted }: Counts): number =>
+  created + renamed + updated + restored + deleted;
 export const rejected = ({ invalid, conflict, skipped }: Counts): number => invalid + conflict + skipped;
 export const processed = (all: Counts): number => written(all) + rejected(all) + all.exists;
 export const isImporting = (run: ImportRun | undefined): boolean => run?.state === 'running' && !run.isDryRun;
@@ -102,7 +102,7 @@ export const isImporting = (run: ImportRun | undefined): boolean => run?.state =
 /** The changes of an update must not hide the rows that need attention, above all the work of colleagues. */
 export function urgencyOf(report: RowReport): number {
   if (report.editedHere === true) return 2;
-  return isRejected(report) || report.leftBehind !== undefined ? 1 : 0;
+  return isRejected(report) || report.status === 'deleted' || report.leftBehind !== undefined ? 1 : 0;
 }
 
 export function chooseFile(file: File): void {
@@ -204,6 +204,7 @@ async function importFile(session: ImportSession, update: Update, signal: AbortS
     dryRun,
     reuse,
     domain,
+    reread: () => owners.resolve(opened.links()),
     owner,
     readOptions: settings,
     wording: rowWording,

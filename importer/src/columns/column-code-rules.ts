@@ -166,6 +166,7 @@ function mayHoldOtherData({ sample, mapping, unused, isCampaign }: Draft, index:
 /** The codes of such links must be hard to guess, which seat numbers or names are not. */
 function hasPrivateLinks({ sample, mapping, fallbacks }: Draft): boolean {
   return [...Object.entries(mapping), ...fallbacks].some(
-    ([field, index]) => ['maxVisits', 'password', 'passwordHash'].includes(field) && sample.values(index).some(isSet),
+    ([field, index]) =>
+      ['maxVisits', 'password', 'passwordHash', 'externalId'].includes(field) && sample.values(index).some(isSet),
   );
 }

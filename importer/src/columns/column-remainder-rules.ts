@@ -4,7 +4,7 @@ import { utmFieldOf, utmFields } from '../fields/campaigns.ts';
 import { isHttpStatus } from '../model/cells.ts';
 import { fields, isHeadingOf } from '../model/headings.ts';
 import type { Field } from '../model/headings.ts';
-import { ignoring, labelOf, readAs, referenceTo } from '../model/questions.ts';
+import { generateCodes, ignoring, labelOf, readAs, referenceTo } from '../model/questions.ts';
 import { lacksCode } from './column-code-rules.ts';
 import { draftOf, isChosen, isPlacement } from './column-draft.ts';
 import type { Draft, Finding } from './column-draft.ts';
@@ -41,7 +41,9 @@ export function explainOtherColumns(draft: Draft): Finding {
       const guessed = Object.entries({ ...draft.inferred, ...assign });
       const columns = Object.fromEntries(guessed.map(([field, column]) => [field, referenceTo(headings, column)]));
       const text = `cannot tell what the column ${labelOf(headings, index)} holds, and it may restrict the links`;
-      return { assign, ask: { text, answers: [{ columns }, ignoring(headings, index)] } };
+      const withoutCode =
+        draft.inferred.code === undefined ? [] : [{ columns: { ...columns, ...generateCodes.columns } }];
+      return { assign, ask: { text, answers: [{ columns }, ignoring(headings, index), ...withoutCode] } };
     }
   }
   return { assign };

@@ -187,11 +187,11 @@ export function rowOf(line: number, cells: readonly string[], columns: Columns, 
       ? advised(`the column ${label} may restrict the link`, ignore, 'to import the link without it')
       : withAnswers(`the column ${label} may hold the code`, [readAs('code', headings, index), ignore]);
   }
-  if (problem !== undefined) return { line, problem };
+  if (problem !== undefined) return { line, problem, readable: values };
   return {
     line,
     fields: values,
-    raw: { cells, mapping: columns.mapping },
+    raw: { headings, cells, mapping: columns.mapping },
     isExact: isOwnExport,
     impliedUtm: columns.implied,
     hasOwnerId: columns.hasOwnerId,

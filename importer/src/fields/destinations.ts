@@ -27,6 +27,8 @@ export function destinationOf(cell: string | undefined, context: DestinationCont
   const text = cell?.trim();
   if (text === undefined || text === '') return reject('the row has no destination');
   if (text.includes('\uFFFD')) return reject(advised('the destination has a damaged character', 'encoding'));
+  if (!isExact && /\s(?:https?:\/\/|www\.)|^[^?#]*[,;|]https?:\/\//i.test(text))
+    return reject(`the destination ${excerpt(text)} has several URLs; give each its own row`);
   if (!isExact && /\{\{|\{[*\w]*\}|%[sS](?!\w)/.test(text))
     warn('the destination may be a template, and was imported literally');
   if (/^https?:\/\//i.test(text)) return text;

@@ -11,7 +11,8 @@ import type { Fields } from '../model/source.ts';
 const statuses = {
   active:
     /^(?:active|enabled|live|online|open|published|public|ok|valid|archived|hidden|permanent|temporary|30[12378])$/,
-  deleted: /^(?:deleted|removed|trash|trashed|gone|404|410)$/,
+  deleted: /^(?:deleted|removed|trash|trashed|gone)$/,
+  unanswered: /^(?:404|410)$/,
   expired: /^expired$/,
   banned: /^(?:banned|blocked|suspended|spam)$/,
   disabled: /^(?:disabled|inactive|deactivated|paused|offline|draft|pending|private)$/,
@@ -22,6 +23,7 @@ type Status = keyof typeof statuses;
 
 export type LinkState =
   | { readonly status: 'invalid' | 'skipped'; readonly message: Message }
+  | { readonly status: 'deleted' }
   | {
       readonly status?: undefined;
       readonly isBanned: boolean;
@@ -35,8 +37,13 @@ export function stateOf(fields: Fields): LinkState {
   const enabled = statusOf(fields.enabled);
   const is = (wanted: Status, flag: string | undefined): boolean =>
     status === wanted || enabled === wanted || isSet(flag);
-  if (is('deleted', fields.deleted) || isSet(fields.removedAt))
-    return { status: 'skipped', message: 'the link is deleted' };
+  if (is('deleted', fields.deleted) || isSet(fields.removedAt)) return { status: 'deleted' };
+  // A list of links may have the response of each destination here, so 404 and 410 delete nothing.
+  if (is('unanswered', undefined))
+    return {
+      status: 'skipped',
+      message: `the status ${status === 'unanswered' ? fields.status : fields.enabled} is not a redirect`,
+    };
   const { httpStatus = fields.redirectStatus ?? '' } = fields;
   if (isHttpStatus(httpStatus) && !/^30[12378]/.test(httpStatus))
     return { status: 'skipped', message: `the status ${httpStatus} is not a redirect` };
@@ -58,7 +65,16 @@ export function stateOf(fields: Fields): LinkState {
 }
 
 /** From the least to the most strict. An unknown word rejects its row. */
-const strictness = ['active', 'disabled', 'protected', 'banned', 'expired', undefined, 'deleted'] as const;
+const strictness = [
+  'active',
+  'disabled',
+  'protected',
+  'banned',
+  'expired',
+  undefined,
+  'unanswered',
+  'deleted',
+] as const;
 
 export function stricterStatus(a: string, b: string): string {
   return strictness.indexOf(statusOf(b)) > strictness.indexOf(statusOf(a)) ? b : a;

@@ -59,7 +59,7 @@ describe.each(Object.entries(formats))('%s format', (_format, render) => {
     ['enabled=false&is_active=true', { ...menu, disabled: true }],
     ['enabled=true&aktiv=nein', { ...menu, disabled: true }],
     ['status=active&link_status=disabled', { ...menu, disabled: true }],
-    ['status=disabled&link_status=deleted', matching('skipped')],
+    ['status=disabled&link_status=deleted', { code: 'menu', removalReason: 'deleted' }],
     ['status=active&link_status=Gesperrt', matching('cannot tell')],
     ['enabled=never', matching('cannot tell')],
     ['banned=yes&blocked=1', { ...menu, disabled: true }],

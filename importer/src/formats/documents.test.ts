@@ -223,7 +223,7 @@ describe('the pages of an API', () => {
       'next',
     ],
     [{ links: [menu], list_complete: false }, { links: [offer], list_complete: true }, 'next'],
-    [Array.from({ length: 100 }, () => dub), [dub], 'one page of the API'],
+    [Array.from({ length: 100 }, () => dub), [dub], 'its last page is full'],
   ])('the first page alone is reported as incomplete (%#)', async (first, last, notice) => {
     expect((await readRows(JSON.stringify(first))).notices).toContain(notice);
     for (const text of files([first, last])) {

@@ -40,6 +40,10 @@ export function entriesInLine(text: string, line: number, { notices, pages, shee
     return [{ line, value: undefined }];
   }
   if (!isJsonLine(value)) return [{ line, value: undefined }];
+  if (Array.isArray(value) && value.length === 0) {
+    pages?.add(value, []);
+    return [];
+  }
   const isPage = Object.entries(value).some(
     ([key, inner]) => typeof inner === 'object' && key !== 'tags' && inner !== null,
   );
@@ -178,9 +182,14 @@ export function jsonRows(layout: InferredColumns, options: ReadOptions, notices:
     const shape = JSON.stringify([isKeyed, keys]);
     const own = shapes.get(shape) ?? columnsFor(keys, isKeyed);
     if (shapes.size < shapesMax && shape.length < 2000) shapes.set(shape, own);
-    const code = record[own.mapping.code ?? -1]?.[1];
-    if (typeof code === 'number' && !Number.isSafeInteger(code))
-      return { line, problem: 'the code is a number that may have lost digits; put it in quotes' };
+    for (const [name, index = -1] of Object.entries({
+      code: own.mapping.code,
+      'external ID': own.mapping.externalId,
+    })) {
+      const identifier = record[index]?.[1];
+      if (typeof identifier === 'number' && !Number.isSafeInteger(identifier))
+        return { line, problem: `the ${name} is a number that may have lost digits; put it in quotes` };
+    }
     const cells = record.map(([, item]) => textOf(item));
     const row = rowOf(line, cells, own, notices);
     return sourceStatus === undefined ? row : { ...row, sourceStatus };

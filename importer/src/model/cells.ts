@@ -109,10 +109,22 @@ export function tagsOf(text: string | undefined): string[] | undefined {
     const name = typeof item === 'object' && item !== null && 'name' in item ? item.name : item;
     return typeof name === 'string' || typeof name === 'number' ? [String(name)] : [];
   });
-  // Python writes a list with single quotes.
-  const list = text.startsWith('[') && /^\['.*'\]$/s.test(text) ? text.slice(2, -2).replaceAll(/',\s*'/g, ',') : text;
-  const tags = (items ?? list.split(list.includes(',') ? ',' : /[|;]/)).map((tag) => tag.trim());
+  const tags = (items ?? bracketedItems(text) ?? text.split(text.includes(',') ? ',' : /[|;]/)).map((tag) =>
+    tag.trim(),
+  );
   return tags.filter((tag) => tag !== '');
+}
+
+const listItem = / ?(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^,[\]{}]*)) ?(?:,|$)/gsy;
+
+/** Reads a list in braces or brackets, whose items may have quotes, as PostgreSQL, Python and Java write it. */
+function bracketedItems(text: string): readonly string[] | undefined {
+  const [, inBraces, list = inBraces] = /^\{(.*)\}$|^\[(.*)\]$/s.exec(text.trim()) ?? [];
+  const matches = list === undefined ? [] : [...list.matchAll(listItem)];
+  if (matches.map(([whole]) => whole).join('') !== list) return undefined;
+  return matches.map(([, double, single = double, bare = '']) =>
+    single === undefined ? bare.replace(/^(?:NULL|None)$/, '') : single.replaceAll(/\\(.)/gs, '$1'),
+  );
 }
 
 /** Returns undefined unless the text is a JSON array. */

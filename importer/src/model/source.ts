@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The input of an import, the options that resolve its ambiguities, and the rows that all formats produce.
 import type * as Yaml from 'yaml';
+import { normalizeHeading } from './headings.ts';
 import type { Field } from './headings.ts';
 import type { Answer, Message, Problem } from './messages.ts';
 
@@ -65,6 +66,7 @@ export type Fields = Readonly<Partial<Record<Field, string>>>;
 
 /** The cells of a table row or JSON object, and the index of each field's cell. */
 export interface RawRow {
+  readonly headings: readonly string[];
   readonly cells: readonly string[];
   readonly mapping: Readonly<Partial<Record<Field, number>>>;
 }
@@ -84,6 +86,8 @@ export interface SourceRow {
   readonly raw?: RawRow;
   /** Why the row cannot be read. */
   readonly problem?: Message;
+  /** The fields of a row that has a problem, as far as they can be read. */
+  readonly readable?: Fields;
   /** Why the row is not a link. */
   readonly skipped?: string;
   /** How the link differs from its source. */
@@ -138,6 +142,8 @@ const ignoredMax = 50;
 export class Notices {
   /** Whether the file says that it lacks links. */
   isIncomplete = false;
+  /** The normalized headings that have no field, but that the translation of a product reads. */
+  translatedHeadings: readonly string[] = [];
   readonly #problems = new Map<string, string | Problem>();
   readonly #ignored = new Set<string>();
 
@@ -157,7 +163,8 @@ export class Notices {
   }
 
   list(): readonly Message[] {
-    const ignored = this.#ignored.size === 0 ? [] : [`ignored columns: ${[...this.#ignored].join(', ')}`];
+    const names = [...this.#ignored].filter((name) => !this.translatedHeadings.includes(normalizeHeading(name)));
+    const ignored = names.length === 0 ? [] : [`ignored columns: ${names.join(', ')}`];
     return [...this.#problems.values(), ...ignored];
   }
 }

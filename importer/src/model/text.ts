@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a file as text and as lines in bounded memory.
-import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
+// Reads a file as text and as lines in bounded memory. Node.js's own TextDecoder misreads thousands of characters in Big5
+// and EUC-KR, so this one comes from a library that follows the Encoding Standard.
+import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding-browser.js';
 import { ImportError, jsonLineMaxLength } from './source.ts';
 import type { ImportFile } from './source.ts';
 
@@ -30,18 +31,18 @@ export class EncodingError extends ImportError {
   }
 }
 
-/**
- * Returns the encoding of the byte order mark, or else the declared one, or else UTF-8. Unless the user has declared one,
- * the whole file is checked first, so that an import never stops halfway because of its encoding. @throws EncodingError
- */
-export async function encodingOf(file: ImportFile, head: Uint8Array, declared: string | undefined): Promise<string> {
-  const marked = getBOMEncoding(head);
-  const encoding = marked ?? declared ?? 'utf-8';
-  if (declared !== undefined) return encoding;
+/** Returns the encoding of the byte order mark, or else the declared one, or else UTF-8. @throws EncodingError */
+export function encodingOf(head: Uint8Array, declared: string | undefined): string {
+  const encoding = getBOMEncoding(head) ?? declared;
   // A decoder accepts zero bytes, but no text starts with one. UTF-16 without a byte order mark does.
-  if (marked === null && head.subarray(0, 2).includes(0)) throw new EncodingError('line 1', encoding, head);
+  if (encoding === undefined && head.subarray(0, 2).includes(0)) throw new EncodingError('line 1', 'utf-8', head);
+  return encoding ?? 'utf-8';
+}
+
+/** Reads the whole file, so that an import never stops halfway because of its encoding. @throws EncodingError */
+export async function checkEncoding(file: ImportFile, encoding: string): Promise<void> {
   const sample = await firstInvalidPart(file, encoding);
-  if (sample === undefined) return encoding;
+  if (sample === undefined) return;
   for await (const lines of readLines(readText(file, encoding), jsonLineMaxLength)) {
     const line = lines.find(({ text }) => text?.includes('\uFFFD'));
     if (line !== undefined) throw new EncodingError(`line ${line.number}`, encoding, sample);

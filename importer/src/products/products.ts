@@ -7,7 +7,7 @@ import { advised, withoutField } from '../model/messages.ts';
 import type { Problem } from '../model/messages.ts';
 import type { ReadOptions, SourceRow } from '../model/source.ts';
 import { ghostRow } from '../rules/path-matching.ts';
-import { dubHeadings, dubRow } from './dub.ts';
+import { dubHeadings, dubRow, isSinkExport, sinkHeadings, sinkRow } from './cards.ts';
 import { golinkRow } from './golink.ts';
 
 export interface Product {
@@ -19,7 +19,7 @@ export interface Product {
   /** The most links in a response of an API that has no paging fields. */
   readonly pageSize?: number;
   /** Translates the product's own notation in a row. */
-  readonly translate?: (row: SourceRow, options: ReadOptions, headings: readonly string[]) => SourceRow;
+  readonly translate?: (row: SourceRow, options: ReadOptions) => SourceRow;
   /** The normalized headings that only `translate` reads. */
   readonly translatedHeadings?: readonly string[];
 }
@@ -109,6 +109,8 @@ const products: readonly KnownProduct[] = [
   },
 ];
 
+const sink: Product = { notices: [], translate: sinkRow, translatedHeadings: sinkHeadings };
+
 function knownProductOf(headings: readonly string[], format: ReadOptions['format']): KnownProduct | undefined {
   const names = headings.map(normalizeHeading);
   const matches = (signature: string): boolean => signature.split(' ').every((name) => names.includes(name));
@@ -130,10 +132,15 @@ export function isFromProduct(headings: readonly string[], { format }: ReadOptio
   return knownProductOf(headings, format) !== undefined;
 }
 
-export function productOf(headings: readonly string[], { format, forwardQuery }: ReadOptions): Product {
+/** `sample` has the cells of the first rows. */
+export function productOf(
+  headings: readonly string[],
+  { format, forwardQuery }: ReadOptions,
+  sample: readonly (readonly string[])[] = [],
+): Product {
   const names = headings.map(normalizeHeading);
   const product = knownProductOf(headings, format);
-  if (product === undefined) return { notices: [] };
+  if (product === undefined) return isSinkExport(headings, sample) ? sink : { notices: [] };
   const { omits, complete, notices } = product;
   const isComplete = omits === undefined || names.some((name) => complete?.test(name));
   const forwards = product.forwardsQuery === true && forwardQuery === undefined && !names.includes('forwardquery');

@@ -85,7 +85,7 @@ export class Aliases {
   record(link: ImportedLink, { status, code, differences }: ImportResult): void {
     // An earlier import may have stored the row's link without its path options.
     const lacksPaths = differences?.every((name) => name === 'forwardPath' || name === 'urlTemplate') === true;
-    const isStored = lacksPaths || ['created', 'exists', 'updated', 'restored'].includes(status);
+    const isStored = lacksPaths || ['created', 'exists', 'updated', 'restored', 'deleted'].includes(status);
     const codes = isStored && code === codeOf(link) ? this.#imported : this.#contested;
     if (codes.size < waitingMax) codes.add(codeOf(link) ?? '');
   }

@@ -14,6 +14,7 @@ import type { DestinationContext } from '../fields/destinations.ts';
 import { namesOf, pathCode } from '../fields/link-names.ts';
 import type { LinkName } from '../fields/link-names.ts';
 import { stateOf } from '../fields/link-state.ts';
+import type { LinkState } from '../fields/link-state.ts';
 import { keptStatus } from '../fields/source-status.ts';
 import type { StatusPolicy } from '../fields/source-status.ts';
 import type { TimeZone } from '../fields/time-zone.ts';
@@ -55,6 +56,8 @@ export type LinkRow =
       readonly link?: undefined;
       readonly status: 'invalid' | 'skipped';
       readonly message: Message;
+      /** The codes and the external ID of a live row that is invalid, which a deleted row must leave to it. */
+      readonly wanted?: readonly Pick<ImportedLink, 'code' | 'externalId'>[];
     };
 
 export interface RowContext extends StatusPolicy, Pick<ReadOptions, 'dateOrder' | 'baseUrl' | 'forwardQuery'> {
@@ -85,39 +88,39 @@ export const fixedQueryWarning =
 export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[] {
   const { line, problem, skipped, warning, isExact = false } = row;
   const fields = withTombstone(row);
-  if (problem !== undefined) return [{ line, status: 'invalid', message: problem }];
+  if (problem !== undefined) return [invalidRow(line, problem, row.readable ?? {})];
   if (skipped !== undefined) return [{ line, status: 'skipped', message: skipped }];
   const state = stateOf(removalOf(fields) === undefined ? fields : {});
-  if (state.status !== undefined) return [{ line, status: state.status, message: state.message }];
+  if (state.status === 'skipped') return [{ line, status: state.status, message: state.message }];
+  if (state.status === 'invalid') return [invalidRow(line, state.message, fields)];
   const warnings: Message[] = warning === undefined ? [] : [warning];
   const problems: Message[] = [];
   const warn = (message: Message): undefined => void warnings.push(message);
-  // Only this product's export restores a block, because only an administrator can remove one.
-  const isBlocked = state.isBanned && isExact;
-  if (state.isBanned && !isBlocked) warn('imported as disabled because it is banned; enabling it makes it public');
   const names = namesOf(fields, warn);
   const { dateOrder, baseUrl, zoneOf } = context;
   const reject = (message: Message): undefined => void problems.push(message);
-  const link = linkOf(fields, { name: names[0], dateOrder, zoneOf, baseUrl, isExact, warn, reject });
-  if (problems.length > 0) return [{ line, status: 'invalid', message: problems }];
-  // Only a past expiry makes the cluster store the link as expired.
-  if (state.isExpired && !isPast(link.expiresAt))
-    return [{ line, status: 'skipped', message: 'the link is expired, but has no past expiry' }];
-  addCampaign(link, row, warn);
-  if (state.isDisabled) link.disabled = true;
-  if (isBlocked) link.blocked = true;
-  if (state.hasPassword) link.hasPassword = true;
-  link.forwardQuery = forwardsQuery(fields, context) || undefined;
-  link.redirectStatus ??= keptStatus(row, link, context, warn);
-  const isInherited =
-    context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
-  if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? '')) warn(fixedQueryWarning);
+  const reading = { name: names[0], dateOrder, zoneOf, baseUrl, isExact, warn, reject };
+  if (!isExact) checkIdentifiers(names, fields, reading);
+  const link = state.status === undefined ? linkOf(fields, reading) : deletedLinkOf(fields, reading);
+  if (problems.length > 0) return [invalidRow(line, problems, fields)];
+  if (state.status === undefined) addBehavior(link, { row, state, context }, warn);
+  // A spreadsheet marks a link as expired without a date, and a shortener does so when its visits are used up.
+  if (state.status === undefined && state.isExpired && !isPast(link.expiresAt)) {
+    link.expiresAt = undefined;
+    link.removalReason = 'expired';
+  }
+  if (link.removalReason !== undefined && (names[0]?.code ?? link.externalId) === undefined)
+    return [{ line, status: 'skipped', message: `the link is ${link.removalReason}` }];
   const counted = customOrFirst(names);
   return names.map((name): LinkRow => {
     const { code, host, path = '' } = name;
     if (code === '') return { line, status: 'skipped', message: 'the short URL is the root of its domain' };
     if (code?.includes('@') === true)
-      return { line, status: 'invalid', message: `the code ${excerpt(code)} cannot contain "@"` };
+      return {
+        line,
+        status: link.removalReason === 'deleted' ? 'skipped' : 'invalid',
+        message: `the code ${excerpt(code)} cannot contain "@"`,
+      };
     const mayStartWithHost =
       !isExact && host === undefined && path.includes('/') && (startsWithHost(path) || path.startsWith('go/'));
     const own = withoutUndefined(link);
@@ -143,10 +146,59 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
   });
 }
 
-/** A declared encoding is applied in one pass, as a pipe requires, so invalid bytes have become U+FFFD. */
-function checkCharacters(fields: Fields, { reject }: Reading): void {
+function invalidRow(line: number, message: Message, fields: Fields): LinkRow {
+  if (stateOf(fields).status === 'deleted') return { line, status: 'invalid', message };
+  const { externalId } = fields;
+  const wanted = namesOf(fields, () => undefined).map(({ code }) => withoutUndefined({ code, externalId }));
+  return { line, status: 'invalid', message, wanted };
+}
+
+interface LiveSource {
+  readonly row: SourceRow;
+  readonly state: Extract<LinkState, { readonly isBanned: boolean }>;
+  readonly context: RowContext;
+}
+
+/** Adds what depends on the state of the row, and on the product that wrote it. */
+function addBehavior(link: LinkFields, { row, state, context }: LiveSource, warn: Reading['warn']): void {
+  // Only this product's export restores a block, because only an administrator can remove one.
+  if (state.isBanned && row.isExact === true) link.blocked = true;
+  else if (state.isBanned) warn('imported as disabled because it is banned; enabling it makes it public');
+  addCampaign(link, row, warn);
+  if (state.isDisabled) link.disabled = true;
+  if (state.hasPassword) link.hasPassword = true;
+  link.forwardQuery = forwardsQuery(row.fields ?? {}, context) || undefined;
+  link.redirectStatus ??= keptStatus(row, link, context, warn);
+  const isInherited =
+    context.forwardQuery === undefined && context.isOwnExport !== true && link.urlTemplate === undefined;
+  if (isInherited && link.forwardQuery === true && /^[^?#]*\?[^#]/.test(link.url ?? '')) warn(fixedQueryWarning);
+}
+
+/** A deleted row keeps only what identifies its link, so no other cell can stop it from reserving its code. */
+function deletedLinkOf(fields: Fields, reading: Reading): LinkFields {
+  const timeOf = (text: string | undefined): string | undefined =>
+    /\d{4}/.test(text ?? '') ? timeIn(text, reading, () => undefined) : undefined;
+  return {
+    creatorId: fields.creatorId,
+    externalId: fields.externalId,
+    createdAt: timeOf(fields.createdAt),
+    updatedAt: timeOf(fields.updatedAt),
+    removalReason: 'deleted',
+    removedAt: timeOf(fields.removedAt ?? fields.deleted),
+  };
+}
+
+/** A spreadsheet saves a long number as `5.50123E+12`, which other rows may share. */
+function checkIdentifiers(names: readonly LinkName[], fields: Fields, { reject }: Reading): void {
   if (isDamaged(fields.code) || isDamaged(fields.shortUrl) || isDamaged(fields.customLink))
     reject(advised('the code has a damaged character', 'encoding'));
+  for (const [name, text = ''] of Object.entries({ code: names[0]?.code, 'external ID': fields.externalId }))
+    if (/^-?\d(?:[.,]\d+)?e\+\d+$/i.test(text.trim()))
+      reject(`the ${name} ${excerpt(text)} is a number that may have lost digits; save its column as text`);
+}
+
+/** Invalid bytes have become U+FFFD if the encoding was declared, or if the file is an SQL dump. */
+function checkCharacters(fields: Fields, { reject }: Reading): void {
   if (publicAttributeNames.some((name) => isDamaged(fields[name])))
     reject(advised('the title, tags or another text has a damaged character', 'encoding'));
 }

@@ -64,7 +64,7 @@ export class RowSources {
     const group = this.#groupOf(link);
     if (group === undefined) return false;
     const id = digestOf([link.domain, group]);
-    const own = digestOf(link.code === undefined ? [descriptionsOf(link), key] : link);
+    const own = digestOf(link.code === undefined && link.externalId === undefined ? [descriptionsOf(link), key] : link);
     const first = this.#firstRows.get(id);
     if (first !== undefined) return first !== own;
     if (this.#firstRows.set(id, own).size > rememberedMax)
@@ -75,6 +75,7 @@ export class RowSources {
   #groupOf(link: ImportedLink): unknown {
     const { onConflict, reuse } = this.#options;
     if (link.code !== undefined) return onConflict === 'update' ? link.code.normalize() : undefined;
+    if (link.externalId !== undefined) return onConflict === 'update' ? [link.creatorId, link.externalId] : undefined;
     if (isExclusive(link)) return [behaviorOf(link), link.creatorId, descriptionsOf(link)];
     return reuse === true ? [behaviorOf(link), link.creatorId] : undefined;
   }

@@ -20,6 +20,7 @@ export const reasons = {
     isConditional
       ? `the rule on line ${line} applies first for some visitors; remove it to import this one for all`
       : `the rule on line ${line} applies first`,
+  answered: (line: number): string => `the rule on line ${line} applies first, so the link has its destination`,
   partlyHidden: (line: number): string =>
     `the skipped rule on line ${line} may apply first to some of these paths; remove it to import this one`,
   restricted: (line: number): string => `line ${line} restricts access; remove it to import the rule as a public link`,
@@ -56,6 +57,8 @@ export interface Claim {
   readonly host?: string | undefined;
   readonly isConditional: boolean;
   readonly isRedirect: boolean;
+  /** Returns where the rule sends a path that its own link, if any, does not cover. */
+  readonly redirectOf?: ((path: string) => Pick<Redirect, 'url' | 'forwardsQuery' | 'status'> | undefined) | undefined;
 }
 
 const pathsMax = 200_000;
@@ -115,6 +118,9 @@ export class RuleList {
     this.#budget.spend(keys.length + onPath.length);
     const claims = [...onPath.filter(applies), ...(pattern ? [pattern] : [])];
     const [first] = claims.toSorted((a, b) => a.line - b.line);
+    const answer = first?.isConditional === false && unknown === undefined ? first.redirectOf?.(path) : undefined;
+    if (first !== undefined && answer !== undefined)
+      return withWarning(redirectRow({ ...answer, line: row.line, host, path }), reasons.answered(first.line));
     if (first !== undefined) return { line: row.line, skipped: reasons.hidden(first.line, first.isConditional) };
     return unknown === undefined ? row : afterUnknownPattern(row, unknown.line, !unknown.isRedirect);
   }

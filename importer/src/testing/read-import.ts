@@ -33,7 +33,8 @@ export async function readRows(content: string | Uint8Array, options: Options = 
   });
   const rows: LinkRow[] = [];
   for await (const some of opened.links()) rows.push(...some);
-  return { rows: rows.map(worded), format: opened.format, notices: opened.notices().map(inCliWords).join('\n') };
+  const notices = opened.notices().map(inCliWords).join('\n');
+  return { rows: rows.map(worded), format: opened.format, notices, isIncomplete: opened.isIncomplete() };
 }
 
 /** Returns the link of each row. For a row that yields no link, returns its line number, status and message instead. */

@@ -154,7 +154,7 @@ function aliasRow(directive: Directive, scope: Scope): SourceRow {
     ? args
     : [name === 'redirectpermanent' ? '301' : '302', ...args];
   const [isRedirect, isConditional] = [isRedirectStatus(status), isInConditionalSection(directive)];
-  const claim = { line, isConditional, isRedirect };
+  let claim: Claim = { line, isConditional, isRedirect };
   // In a section, the path may be omitted, and the rule then comes before all others.
   if (isConditional && sections.some((one) => one.name.startsWith('location'))) {
     scope.aliases.claimPattern(coverageOf(sections, scope.budget), claim);
@@ -173,10 +173,24 @@ function aliasRow(directive: Directive, scope: Scope): SourceRow {
     const redirect = { line, host: scope.host, path: literal.text, url, forwardsQuery: !url.includes('?') };
     row = linkRow({ ...redirect, status: redirectStatusOf(status), isPrefix: literal.isPrefix }, scope.aliases, scope);
     if (from.startsWith('(?i)')) scope.notices.add(caseNotice('Apache'));
+    // `Redirect` appends the rest of the path.
+    if (literal.isPrefix) claim = answering(claim, row, literal.text, !isMatch);
   }
   if (isMatch) claimRegex(scope.aliases, { pattern: from, base: undefined, ignoresCase: false }, claim, scope.budget);
   else scope.aliases.claimPath(from, claim, 'below');
   return row;
+}
+
+/** The link of a rule for a prefix has only that path, so a later rule for a longer one takes its destination. */
+function answering(claim: Claim, { fields, sourceStatus: status }: SourceRow, own: string, appends: boolean): Claim {
+  const { url, forwardQuery } = fields ?? {};
+  if (url === undefined) return claim;
+  const redirectOf: Claim['redirectOf'] = (path) => {
+    if (path === own) return undefined;
+    const rest = appends ? encodeURI(path.slice(own.length).toWellFormed()) : '';
+    return { url: url + rest, forwardsQuery: forwardQuery === 'true', status };
+  };
+  return { ...claim, redirectOf };
 }
 
 interface Regex {
@@ -305,7 +319,9 @@ function rewriteRow(rule: Directive, context: RuleContext, scope: Scope): Source
   else if (isConditional) row = { line, skipped: reasons.condition };
   else row = literalRewriteRow(rule, regex, context, { ...scope, host: ownHost ?? scope.host });
   if ((to !== '-' || isDenial || hasAny('L', 'S', 'PT')) && !isHarmless(rule, conditions)) {
-    const claim = { line, host: ownHost, isConditional, isRedirect };
+    const literal = pathOf(regex);
+    const plain = { line, host: ownHost, isConditional, isRedirect };
+    const claim = literal?.isPrefix === true ? answering(plain, row, literal.path, false) : plain;
     claimRegex(scope.rewrites, regex, claim, scope.budget);
     // In a directory, mod_alias still sees the original path after an internal rewrite.
     if (isRedirect || isDenial || flags.has('P') || (scope.base === undefined && to !== '-'))

@@ -4,6 +4,7 @@
 import { percentDecoded } from '@shortlink/client/codes.ts';
 import { redirectStatusOf } from '../fields/source-status.ts';
 import { Budget } from '../model/bounds.ts';
+import { withWarning } from '../model/source.ts';
 import type { Notices, SourceRow } from '../model/source.ts';
 import { caseNotice } from '../products/products.ts';
 import { literalOf } from '../rules/patterns.ts';
@@ -184,7 +185,11 @@ function followedRow(site: Site, origin: Directive, source: Source): SourceRow {
     const redirect = redirectOf(outcome);
     const isOwn =
       outcome.by === origin || (redirect !== undefined && outcome.entries.has(origin) && usesMap(site, outcome.by));
-    if (!isOwn) return { line, skipped: reasons.hidden(outcome.by.line, outcome.isConditional) };
+    // The link of a rule for a prefix has only that path, so a later rule for a longer one takes its destination.
+    const first = [outcome.by, ...outcome.locations].map(sourceOf).find((one) => one !== undefined);
+    const isAnswered = first?.isPrefix === true && first.path !== path && !outcome.isConditional;
+    if (!isOwn && !(isAnswered && redirect?.url !== undefined))
+      return { line, skipped: reasons.hidden(outcome.by.line, outcome.isConditional) };
     if (outcome.isConditional) return { line, skipped: reasons.condition };
     if (redirect?.url === undefined) return { line, skipped: reasons.variable };
     const guard = guardOf(site, [...outcome.locations, site.server, ...site.parents]);
@@ -192,7 +197,7 @@ function followedRow(site: Site, origin: Directive, source: Source): SourceRow {
     if (source.ignoresCase === true) site.notices.add(caseNotice('nginx'));
     if (site.hosts.length > 1)
       site.notices.add(`the links of ${site.hosts.slice(0, 5).join(', ')} were imported only for ${host}`);
-    return redirectRow({
+    const row = redirectRow({
       line,
       host,
       path,
@@ -201,6 +206,7 @@ function followedRow(site: Site, origin: Directive, source: Source): SourceRow {
       status: statusOf(outcome.by),
       isPrefix: source.isPrefix,
     });
+    return isOwn ? row : withWarning(row, reasons.answered(outcome.by.line));
   };
   const rowFor = (host: string | undefined): SourceRow => {
     const row = follow(host);

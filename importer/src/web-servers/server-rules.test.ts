@@ -272,7 +272,7 @@ RewriteRule . /index.php [L]
 </IfModule>`;
     expect(await read(file)).toEqual([
       link('menu', true),
-      skipped(2, 'line 1 applies first'),
+      link('menu/old', true),
       skipped(3, 'not a redirect'),
       link('jobs', true),
       skipped(5, 'line 14 applies first for some'),

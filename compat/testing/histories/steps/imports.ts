@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { assert } from '@shortlink/common/assert.ts';
 import { joinCode } from '@shortlink/common/links/domains.ts';
 import { cellsOf } from '@shortlink/importer/formats/csv.ts';
+import { root } from '../connection.ts';
 import { print } from '../model/check-links.ts';
 import { tag } from '../model/links.ts';
 import type { Link } from '../model/links.ts';
@@ -113,10 +114,35 @@ async function importForPerson(turn: Turn): Promise<void> {
   if (creatorId.startsWith('user:') || warning === '') turn.intent.recipient = entry;
 }
 
+/** Catches up with another system, whose file names a link by its code or external ID, and has changed or removed it. */
+async function catchUp(turn: Turn): Promise<void> {
+  const link = turn.link(({ isDeleted }) => !isDeleted);
+  const { code, creatorId, externalId } = link.fields;
+  const name = turn.option<object>('by', { code: { code }, id: externalId === undefined ? undefined : { externalId } });
+  const change = turn.choose('change', ['delete', 'expire', 'recreate']);
+  const overwrites = turn.flag('overwrite');
+  const live = { ...name, creatorId, url: chooseDestination(turn, code) };
+  const deleted = { ...live, deletedAt: '2024-03-10T12:00:00Z' };
+  const rows = { delete: [deleted], expire: [{ ...live, status: 'expired' }], recreate: [deleted, live] }[change];
+  const file = join(turn.connection.directory, 'old-system.ndjson');
+  writeFileSync(file, rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
+  turn.actAsAnyone('create');
+  await turn.send({
+    'shortlink import': [file, '--on-conflict', 'update', ...(overwrites ? ['--overwrite-edits'] : [])],
+  });
+  link.identities.add(code);
+  expectImport(turn, link, live.url);
+  if (change === 'recreate') return;
+  turn.intent.stopped.add(link);
+  const { status } = await turn.connection.call(root, 'getLink', { code });
+  turn.world.require(status === 410, `${code} was removed in the file, but has the status ${status}`);
+}
+
 export const importSteps = {
   exportFile: { weight: 3, run: exportFile },
   saveInSpreadsheet: { weight: 2, run: saveInSpreadsheet },
   importFile: { weight: 4, run: importFile },
   importFromStaging: { weight: 1, run: importFromStaging },
+  catchUp: { weight: 2, since: 'unreleased', run: catchUp },
   importForPerson: { weight: 2, run: importForPerson },
 } satisfies Steps;

@@ -125,14 +125,19 @@ export async function importOnce(
     const totalKib = format === 'xlsx' ? 0 : Math.ceil(file.size / 1024);
     onProgress(`${rows} rows${totalKib === 0 ? '' : ', KiB'}`, Math.ceil(bytesRead / 1024), totalKib);
   };
-  const batches = links((bytes) => (bytesRead = bytes));
-  const summary = await runImport(api, owners?.resolve(batches) ?? batches, {
-    ...importing,
-    readOptions: importing,
-    wording: cliWording,
-    onBatch,
-    signal,
-  }).finally(() => {
+  const read: typeof links = (onRead) => owners?.resolve(links(onRead)) ?? links(onRead);
+  const summary = await runImport(
+    api,
+    read((bytes) => (bytesRead = bytes)),
+    {
+      ...importing,
+      readOptions: importing,
+      wording: cliWording,
+      reread: read,
+      onBatch,
+      signal,
+    },
+  ).finally(() => {
     clearProgress(io);
     output.flush();
   });
@@ -146,8 +151,8 @@ export async function importOnce(
     ...hostNotices(summary, domain),
     ...more,
   ].map((notice) => describe(notice, cliWording));
-  const { updated, restored, ...others } = summary.counts;
-  const totals = { ...others, ...(onConflict === 'update' && { updated, restored }) };
+  const { updated, restored, deleted, ...others } = summary.counts;
+  const totals = { ...others, ...(onConflict === 'update' && { updated, restored, deleted }) };
   if (isJson) output.endJson({ format, dryRun, ...totals, ...written?.fields, notices: all });
   else {
     for (const notice of all) io.out(visibleText(`note: ${notice}`));

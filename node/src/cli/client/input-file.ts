@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { assert } from '@shortlink/common/assert.ts';
+import { ImportError } from '@shortlink/importer/model/source.ts';
 import type { ImportFile, ReadOptions } from '@shortlink/importer/model/source.ts';
 
 /** More than the importer reads to find the columns, in any encoding. */
@@ -50,15 +50,24 @@ export async function withInputFile<T>(
   }
 }
 
-/** Each call of the result reads from the start. Only the last one may read beyond the head. */
+/** Each call of the result reads from the start, until one has read beyond the head. @throws ImportError */
 function withRepeatableHead(pipe: AsyncIterable<Uint8Array>): ImportFile['read'] {
   const parts = pipe[Symbol.asyncIterator]();
   const head: Uint8Array[] = [];
+  let count = 0;
   let bytes = 0;
   return async function* read() {
-    assert(bytes <= headMaxBytes, 'a pipe was read twice');
-    yield* head;
-    for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
+    for (let i = 0; ; i++) {
+      if (i < count) {
+        const part = head[i];
+        if (part === undefined)
+          throw new ImportError('the input has deleted rows, so it must be read again; import it from a file');
+        yield part;
+        continue;
+      }
+      const next = await parts.next();
+      if (next.done === true) return;
+      count++;
       bytes += next.value.length;
       if (bytes <= headMaxBytes) head.push(next.value);
       else head.length = 0;

@@ -205,8 +205,8 @@ test.each(['csv', 'ndjson'])('a %s export keeps expired aliases, and the aliases
 test("another product's expired link keeps its code", async () => {
   const { report, get } = await startWith();
   const file = `code,url,status,expires\na,${url},expired,2020-01-31\nb,${url},expired,\n`;
-  expect(await report(file)).toMatchObject({ created: 1, skipped: 1 });
-  expect([(await get('a')).status, (await get('b')).status]).toEqual([410, 404]);
+  expect(await report(file)).toMatchObject({ created: 2, skipped: 0 });
+  expect([(await get('a')).status, (await get('b')).status]).toEqual([410, 410]);
 });
 
 test.each(['disabled', 'banned', 'has_password', 'confirm_visit', 'forward_query', 'deleted'])(

@@ -115,6 +115,9 @@ const variedLinks = [
   { code: 'early', url, validFrom: '2039-01-01T00:00:00Z', forwardQuery: true, title: 'long '.repeat(300) },
   { code: 'late', url, expiresAt: '2021-01-01T00:00:00Z' },
   { code: 'kept', url, expiresAt: '2021-01-01T00:00:00Z', expiredUrl: `${url}over`, creatorId: 'bob' },
+  { code: 'reissued', url, deletedAt: '2021-01-01T00:00:00Z' },
+  { code: 'withdrawn', url, deletedAt: '2021-01-01T00:00:00Z' },
+  { code: 'reissued', url },
   { code: 'removed', removalReason: 'deleted', removedAt: '2022-01-01T00:00:00Z' },
   {
     code: 'ruled',
@@ -149,7 +152,6 @@ const repeatedLinks = [
   { code: 'tea', url: `${url}coffee` },
   { code: 'tea', url: `${url}tea`, maxVisits: 1 },
   { code: 'café', url },
-  { code: 'removed', url },
   { code: 'kept', url },
   { url: `${url}generated`, creatorId: 'ann' },
 ];
@@ -181,15 +183,20 @@ describe('compared with an import into a cluster', () => {
     const filler = Array.from({ length: 1000 }, (_, i) => ({ code: `f${i}`, url, creatorId: `owner-${i % 3}` }));
     // Each repeated link is once in the same batch as its original, and once in a later one.
     const first = [...variedLinks, ...repeatedLinks, { code: derived, url }];
-    const last = [...repeatedLinks, { code: 'dated', url: `${url}2` }, { url: `${url}displaced` }];
+    const last = [
+      ...repeatedLinks,
+      { code: 'removed', url },
+      { code: 'dated', url: `${url}2` },
+      { url: `${url}displaced` },
+    ];
     const loaded = await load(jsonLines([...first, ...filler, ...last]), ...flags, ...fixtureOptions);
     const cluster = await startCluster();
     await cluster.cli('domain', 'add', 'brand.example');
     const imported = await cluster.cli('import', input, ...flags, '--exact-owners');
 
     const report = JSON.parse(imported.out) as { rows: RowReport[] };
-    expect(report).toMatchObject({ created: 1020, skipped: 0, invalid: 7 });
-    expect(report).toMatchObject(policy === 'rename' ? { exists: 7, renamed: 4 } : { exists: 4, renamed: 0 });
+    expect(report).toMatchObject({ created: 1022, skipped: 1, invalid: 7 });
+    expect(report).toMatchObject(policy === 'rename' ? { exists: 6, renamed: 4 } : { exists: 4, renamed: 0 });
     expect(report.rows.find(({ message }) => message.includes('displaced'))?.code).not.toBe(derived);
     const { map, rows } = await readTarget();
     expect(JSON.parse(loaded.out)).toEqual({

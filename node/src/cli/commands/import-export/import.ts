@@ -19,7 +19,7 @@ export const importCommand = command({
   path: ['import'],
   summary: 'Import links from another shortener, a spreadsheet or the redirects of a web server',
   details: [
-    'Keeps codes, titles, tags, creation dates and click totals. The command is safe to run again, and changes existing links only with --on-conflict update.',
+    'Keeps codes, titles, tags, creation dates and click totals. The command is safe to run again, and changes or deletes existing links only with --on-conflict update.',
     'Rows that need attention are reported with their line numbers. The exit code is 2 if a row was invalid or the file is incomplete. It is 4 after a conflict, unless you accept conflicts by passing --on-conflict skip or --keep-edits.',
     'With --into, no cluster is needed: the links are written to an empty object store, from which shortlink cluster rebuild creates one. They are sorted in TMPDIR, and get no history or events.',
   ],
@@ -36,7 +36,7 @@ export const importCommand = command({
       kind: 'enum',
       values: ['skip', 'fail', 'rename', 'update'],
       default: 'skip',
-      help: 'What to do if a code is in use. With update, its link is changed.',
+      help: 'What to do if a code is in use. With update, its link is changed, or moved to the trash if the row is deleted.',
     },
     'keep-edits': {
       kind: 'bool',
@@ -46,7 +46,7 @@ export const importCommand = command({
     'overwrite-edits': {
       kind: 'bool',
       default: false,
-      help: 'With --on-conflict update, also change or restore the links that were created, changed or deleted here.',
+      help: 'With --on-conflict update, also change, delete or restore the links that were created, changed or deleted here.',
     },
     'keep-aliases': {
       kind: 'bool',

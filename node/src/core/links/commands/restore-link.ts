@@ -2,6 +2,7 @@
 // Restores a link to a version from its history. A deleted or expired link is revived with its original identity.
 import type { Revision } from '@shortlink/common/ids.ts';
 import { asEdited } from '@shortlink/common/links/import-mark.ts';
+import { datedClicks } from '@shortlink/common/links/link-origin.ts';
 import { nextRevision } from '../../statemachine/commands/base/apply-context.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
 import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
@@ -87,12 +88,13 @@ function apply(context: ApplyContext, command: RestoreLink): CommandResult {
   const { timeMs } = context.state;
   // Do not restore an expiry time that is in the past, because the link would expire again immediately.
   const expiresAtMs = [wanted, latest.link].find((version) => !isExpired(version, timeMs))?.expiresAtMs;
-  // A restore undoes no transfer, unblock or reset of clicks.
-  const { creatorId, resetRevision } = latest.link;
+  // A restore undoes no transfer, unblock, reset of clicks or import of visits.
+  const { creatorId, resetRevision, origin } = latest.link;
   const link = {
     ...asEdited(withBlock(wanted, false), latest.link),
     creatorId,
     ...(resetRevision !== undefined && { resetRevision }),
+    ...(datedClicks(latest.link) !== datedClicks(wanted) && { origin }),
     expiresAtMs,
     updatedAtMs: updateTimeMs(context, wanted),
     revision: nextRevision(context),

@@ -30,7 +30,7 @@ afterEach(async () => node.server.close());
 
 const reset = async (idempotencyKey?: string) => api.resetClicks({ body: { code }, idempotencyKey });
 const click = async (count: number, idempotencyKey?: string) =>
-  api.importClicks({ body: { code, visits: [{ at: '2030-03-12', count }] }, idempotencyKey });
+  api.importClicks({ body: { code, visits: [{ at: new Date(nowMs).toISOString(), count }] }, idempotencyKey });
 const total = async () => (await api.getClicks({ code })).total;
 const fold = async () =>
   foldPartitions({ ...fakeDependencies(node.shards), keepDays: 0, pace: async () => {} }, 1, allPartitions);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes stream pages as server-sent events.
 import { isUtf8 } from 'node:buffer';
-import { TextDecoder } from 'node:util';
+import { TextDecoder } from '@exodus/bytes/encoding.js';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { isJson } from '@shortlink/common/data/json-type.ts';
 import type { Pieces } from '../../../services/data/streams/large/split-parts.ts';
@@ -21,7 +21,7 @@ export class DataEvents {
   readonly #contentType: string;
   readonly #charset: string;
   /** Undefined while the previous page is known to have ended on a character and line boundary. */
-  #decoder: TextDecoder | undefined;
+  #decoder: InstanceType<typeof TextDecoder> | undefined;
   #isAfterCr = false;
 
   /**

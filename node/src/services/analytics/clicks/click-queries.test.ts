@@ -82,7 +82,7 @@ test(
           if (!isImport) await record(given);
           else
             for (const [one, own] of Map.groupBy(given, (visit) => visit.link))
-              await importVisits(tools, one, own, options);
+              await importVisits(tools, [{ link: one, visits: own }], options);
           if (isFolded) await fold();
         }
         for (const { conditions, scan, selected, daysAgo, days, ...shape } of queries) {

@@ -90,7 +90,8 @@ test('scans skip deleted segments, but find one from a node whose clock is behin
   const { startsMs } = await new StoredClicks(shards, 1, () => linearizable(options)).floor();
   expect(startsMs[partitionOf(linkSeries(link))]).toBeGreaterThan(nowMs);
   const behind = { ...tools, clock: { ...tools.clock, nowMs: () => nowMs - dayMs } };
-  const late = async () => importVisits(behind, link, [{ visitor: person, atMs: nowMs, count: 10 }], options);
+  const late = async () =>
+    importVisits(behind, [{ link, visits: [{ visitor: person, atMs: nowMs, count: 10 }] }], options);
   await late();
   expect(await clicks()).toBe(13);
   let isFirst = true;
@@ -113,7 +114,7 @@ test.each([1, 2, 3, 4])('a fold keeps a late segment that arrives after its read
   vi.spyOn(shards, 'read').mockImplementation(async (...args) => {
     const results = await read(...args);
     if (++calls !== call) return results;
-    await importVisits(behind, link, [{ visitor: person, atMs: nowMs, count: 10 }], options);
+    await importVisits(behind, [{ link, visits: [{ visitor: person, atMs: nowMs, count: 10 }] }], options);
     await click();
     return results;
   });
@@ -179,7 +180,7 @@ test('folds and reads a series that needs several commands and pages', { tags: [
       atMs: nowMs - hour * hourMs,
       count: 1,
     }));
-    await importVisits(tools, link, visits, options);
+    await importVisits(tools, [{ link, visits }], options);
   }
   await fold();
   await click(1, nowMs - dayMs);

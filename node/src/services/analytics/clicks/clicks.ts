@@ -2,6 +2,7 @@
 // Reads and exports click statistics for the APIs, and imports visits that were not served by this cluster.
 import { caveatTexts } from '@shortlink/common/analytics/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/analytics/click-caveats.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { importedClicks } from '@shortlink/common/links/link-origin.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
@@ -9,6 +10,7 @@ import { shortened } from '../../../ports/deadline.ts';
 import type { UtmField } from '../../../ports/utm-values.ts';
 import { whyClicksAreHeld } from '../../admin/cluster/cluster-health.ts';
 import type { RecentProblems } from '../../admin/cluster/cluster-health.ts';
+import { linearizable } from '../../shared/dependencies.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
@@ -16,6 +18,7 @@ import { dayMs, firstKeptDay, overviewSeries } from '../click-storage/click-seri
 import type { KindCounts, Visits } from '../click-storage/click-series.ts';
 import { omitted, ruleIdOf } from '../click-storage/combinations.ts';
 import { withFormerUrls } from '../click-storage/former-urls.ts';
+import type { AttributedLink } from '../click-storage/former-urls.ts';
 import { countsClicks } from './click-policy.ts';
 import type { ClickSetting } from './click-policy.ts';
 import { exportCombinations, exportLinkRows } from './export/export-clicks.ts';
@@ -30,6 +33,7 @@ import {
   checkSelector,
   coversAllClicks,
   isWholeCluster,
+  linkWithClicks,
   selectedLink,
   summarizeLinks,
 } from './query/link-selection.ts';
@@ -50,6 +54,7 @@ import type { Period, PeriodQuery, Span } from './read/click-period.ts';
 import { sumOf, withRemainder } from './read/shares.ts';
 import type { Share } from './read/shares.ts';
 import { importVisits } from './record/import-visits.ts';
+import { aboutLink, replaceTotals } from './record/replace-totals.ts';
 
 type Selection = LinkSelector & ClickFilter & PeriodQuery;
 
@@ -97,6 +102,11 @@ export interface ClickStats {
   readonly partial: boolean;
   /** Why a node holds clicks in memory instead of committing them. */
   readonly clicksHeld?: string | undefined;
+}
+
+export interface ImportedVisits extends Visits {
+  /** Replaces the code of the request. */
+  readonly code?: string | undefined;
 }
 
 export interface ClickDependencies extends ServiceDependencies, Omit<SumDependencies, 'shards'> {
@@ -217,22 +227,33 @@ export class ClickService {
   }
 
   /** Commits past visits. A retry with the same idempotency key adds only the counts that are still missing. */
-  async import(code: string, visits: readonly Visits[], options: MutationOptions): Promise<void> {
-    const { clock, links, shards } = this.#dependencies;
-    const future = visits.findIndex(({ atMs }) => atMs > clock.nowMs());
-    if (future !== -1)
-      throw new ServiceError('invalid', 'a visit must not be in the future', { field: `visits[${future}].at` });
-    const reading = { deadlineMs: options.deadlineMs, consistency: 'linearizable' } as const;
-    const link = await links.get(code, reading);
-    const known = new Set((await withFormerUrls(shards, [link], reading)).flatMap(urlsOf).map(ruleIdOf));
-    const urlId = ruleIdOf(link.url);
-    // The ID of a rule that the link never had would lead to no UTM values.
-    const attributed = visits.map(({ visitor, atMs, count, ruleId }) => {
-      const id = ruleId ?? urlId;
-      const linkUrlId = (ruleId ?? link.rules) !== undefined ? urlId : 0;
-      return { visitor, atMs, count, ruleId, destinationId: known.has(id) ? id : undefined, linkUrlId };
-    });
-    await importVisits(this.#dependencies, link, attributed, options);
+  async import(code: string | undefined, visits: readonly ImportedVisits[], options: MutationOptions): Promise<void> {
+    const { clock, shards } = this.#dependencies;
+    for (const [i, one] of visits.entries()) {
+      if (one.atMs > clock.nowMs())
+        throw new ServiceError('invalid', 'a visit must not be in the future', { field: `visits[${i}].at` });
+      if ((one.code ?? code) === undefined)
+        throw new ServiceError('invalid', 'a visit needs a code if the request has none', {
+          field: `visits[${i}].code`,
+        });
+    }
+    const reading = linearizable(options);
+    const byCode = Map.groupBy(visits, (one) => defined(one.code ?? code, 'code'));
+    if (visits.length === 0 && code !== undefined) byCode.set(code, []);
+    const found = await Promise.all(
+      Array.from(byCode.keys(), async (one) =>
+        linkWithClicks(this.#dependencies, one, reading).catch((error: unknown) => {
+          throw one === code ? error : aboutLink(one, asServiceError(error));
+        }),
+      ),
+    );
+    const histories = await withFormerUrls(shards, found, reading);
+    const links = Array.from(byCode.values(), (own, i) => ({
+      link: defined(found[i], 'link'),
+      visits: attributed(defined(histories[i], 'link'), own),
+    }));
+    await replaceTotals(this.#dependencies, links, options);
+    await importVisits(this.#dependencies, links, options);
   }
 
   /** Returns why a node holds recent clicks in memory. Statistics and exports lack those clicks. */
@@ -316,6 +337,17 @@ export class ClickService {
   #half(options: ClickOptions): ClickOptions {
     return shortened(this.#dependencies.clock, options, { share: 1 / 2 });
   }
+}
+
+function attributed(link: AttributedLink, visits: readonly Visits[]): readonly Visits[] {
+  const known = new Set(urlsOf(link).map(ruleIdOf));
+  const urlId = ruleIdOf(link.url);
+  // The ID of a rule that the link never had would lead to no UTM values.
+  return visits.map(({ visitor, atMs, count, ruleId }) => {
+    const id = ruleId ?? urlId;
+    const linkUrlId = (ruleId ?? link.rules) !== undefined ? urlId : 0;
+    return { visitor, atMs, count, ruleId, destinationId: known.has(id) ? id : undefined, linkUrlId };
+  });
 }
 
 function coverageOf(selector: LinkSelector, examined: LinkTotals | undefined): Coverage {

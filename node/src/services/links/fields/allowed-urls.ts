@@ -88,6 +88,9 @@ export function parseDestination(input: string, policy: DestinationPolicy): Dest
       `has the scheme ${scheme}, which is not allowed; use one of the schemes in links.schemes: ${[...policy.schemes].join(', ')}`,
     );
   if (parsed.username !== '' || parsed.password !== '') return rejected('must not contain a user name or password');
+  // The URL parser accepts these typing errors, but no name server does.
+  if (scheme.startsWith('http') && /^https?$|[,;]/.test(parsed.hostname))
+    return rejected(`has the host "${parsed.hostname}", which cannot exist; check the start of the URL`);
   if (isOwnHost(parsed, policy))
     return { ok: false, reason: `must not point to this service itself (${parsed.host})`, isOwnHost: true };
   if (policy.ownPath?.isRejected === true && isUnder(policy.ownPath, parsed.href))

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares a row with the link that has its code, and plans the update if the import may change that link.
+import { defined } from '@shortlink/common/assert.ts';
 import {
   apiNameOf,
   attributeLister,
@@ -10,7 +11,7 @@ import {
   statusConflictOf,
 } from '@shortlink/common/links/link-attributes.ts';
 import type { AttributeValue } from '@shortlink/common/links/link-attributes.ts';
-import { encodeOrigin, importedClicks, originalCreationMs } from '@shortlink/common/links/link-origin.ts';
+import { changedOrigin, datedClicks, importedClicks, originalCreationMs } from '@shortlink/common/links/link-origin.ts';
 import { expiredUrlOf } from '../../../core/links/rows/link-row.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { Holder } from '../../shared/code-holders.ts';
@@ -67,19 +68,60 @@ export function planExisting(row: Candidate, used: UsedCode, options: ImportOpti
   return edit === undefined ? update : overEdit(update, edit, options);
 }
 
-/** Plans a row that is deleted or expired. */
+/** Plans a row that is deleted or expired. Only an update stops a link. */
 function planRemoved(row: Candidate, used: UsedCode, options: ImportOptions, obstacle: string | undefined): Plan {
-  const { code, link, removal } = used;
-  if (removal === undefined)
-    return { status: 'conflict', code, message: 'the row is deleted or expired, but an import never removes a link' };
-  if (options.onConflict === 'update' && removal === 'expired' && row.link !== undefined) {
-    // The row's expiry is in the past, so the link stays expired.
-    const plan = planExisting({ ...row, removal: undefined }, used, options, obstacle);
-    if (plan.status !== 'conflict' || plan.differences !== undefined) return plan;
+  const { code, link, removal, isBlocked } = used;
+  const { reason, timeMs } = defined(row.removal, 'removal');
+  if (options.onConflict === 'update' && link !== undefined && removal !== 'deleted' && !isBlocked) {
+    if (reason === 'deleted') return planDeletion(row, link, options, obstacle);
+    if (removal === undefined || row.link !== undefined) {
+      const plan = planExisting(asExpiring(row, { ...used, link }, timeMs), used, options, obstacle);
+      if (removal === undefined || plan.status !== 'conflict' || plan.differences !== undefined) return plan;
+    }
+  }
+  if (removal === undefined) {
+    if (isBlocked) return { status: 'conflict', code, message: 'the existing link is blocked, and was not changed' };
+    const effect = reason === 'deleted' ? 'moves the link to the trash' : 'lets the link expire';
+    const message = `the row is ${reason}, but only an import that updates links ${effect}`;
+    return { status: 'conflict', code, message, differences: [reason === 'deleted' ? 'deleted' : 'expiresAt'] };
   }
   const fallback = link && removal === 'expired' ? expiredUrlOf(link) : undefined;
   const isSame = link === undefined || fallback === (row.link ? expiredUrlOf(row.link) : row.removal?.expiredUrl);
   return isSame ? { status: 'exists', code } : { status: 'conflict', code, message: unchanged(['expiredUrl']) };
+}
+
+/** Returns an expired row as one that sets a past expiry. If the row has no time for it, an expired link keeps its own. */
+function asExpiring(row: Candidate, { link, removal }: KnownLink, timeMs: number): LiveRow {
+  const { given } = row;
+  const isUndated = (given.removedAtMs ?? given.expiresAtMs) === undefined;
+  const expiresAtMs = isUndated && removal === 'expired' ? link.expiresAtMs : (row.link?.expiresAtMs ?? timeMs);
+  // A tombstone has no destination, and states only its fallback URL.
+  const stated = given.url === undefined ? undefined : row.link;
+  const fields = stated ?? { ...link, expiredUrl: row.removal?.expiredUrl ?? link.expiredUrl };
+  return { ...row, removal: undefined, link: { ...fields, expiresAtMs }, given: { ...given, expiresAtMs } };
+}
+
+function planDeletion(row: Candidate, link: Link, options: ImportOptions, obstacle: string | undefined): Plan {
+  const { code } = link;
+  const objection = otherLinkReason(row, link, keepsEdits(options)) ?? obstacle;
+  if (objection !== undefined) return { status: 'conflict', code, message: `the row is deleted, but ${objection}` };
+  const deletion: Plan = {
+    status: 'deleted',
+    code,
+    message: `the link to ${link.url} moves to the trash`,
+    remove: link,
+  };
+  const edit = localEditOf(row, link, undefined);
+  if (edit === undefined) return deletion;
+  const reason = 'editedHere';
+  if (!keepsEdits(options)) return withNotes({ ...deletion, reason }, edit.message, deletion.message);
+  return {
+    status: 'conflict',
+    code,
+    reason,
+    differences: ['deleted'],
+    message: `${edit.message}, so it is not deleted`,
+  };
 }
 
 /** Plans an update of a link that was created, changed or deleted here. */
@@ -94,7 +136,7 @@ function overEdit(update: Plan, { message, takesTotal }: LocalEdit, options: Imp
   if (fields.length === differences.length) return { status: 'conflict', code, reason, differences, message: note };
   const { before } = replace;
   const clicks = importedClicks(replace.after);
-  const after = { ...before.link, origin: originOf(before.link, originalCreationMs(before.link), clicks) };
+  const after = { ...before.link, origin: changedOrigin(before.link, { clicks }) };
   return withNotes(
     { status: 'updated', code, reason, differences: ['clicks'], replace: { before, after, isEdit: true } },
     note,
@@ -204,6 +246,7 @@ function updatedLink(row: LiveRow, link: Link, creatorId: string): Link {
   // An export of this very link includes the visits that this cluster has counted.
   const keepsCounts = given.source?.keepsCounts === true || given.createdAtMs === link.createdAtMs;
   const createdAtMs = given.createdAtMs ?? originalCreationMs(link);
+  const undatedClicks = Math.max(0, (given.clicks ?? 0) - datedClicks(link));
   const stated: Record<string, AttributeValue | undefined> = {};
   for (const name of given.source?.emptyFields === undefined ? updatedAttributesIn(given) : updatedAttributes)
     if (states(name, apiNameOf(name))) stated[name] = described[name];
@@ -216,10 +259,6 @@ function updatedLink(row: LiveRow, link: Link, creatorId: string): Link {
     expiresAtMs: states('expiresAtMs', 'expiresAt') ? described.expiresAtMs : link.expiresAtMs,
     disabled: described.disabled || (link.disabled && !states('disabled')),
     passwordHash: described.passwordHash ?? link.passwordHash ?? row.link.passwordHash,
-    origin: originOf(link, createdAtMs, states('clicks') && !keepsCounts ? given.clicks : importedClicks(link)),
+    origin: changedOrigin(link, { createdAtMs, ...(states('clicks') && !keepsCounts && { clicks: undatedClicks }) }),
   };
-}
-
-function originOf(link: Link, createdAtMs: number, clicks: number | undefined): string | undefined {
-  return encodeOrigin({ createdAtMs: createdAtMs === link.createdAtMs ? undefined : createdAtMs, clicks });
 }

@@ -15,11 +15,11 @@ import { withWarnings } from '../write/link-warnings.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { spellingWarnings, withSpellingWarning } from '../write/other-spellings.ts';
 import type { ReuseContext } from '../write/reuse-links.ts';
-import { checkReplacement, creationErrors } from '../write/write-rules.ts';
+import { checkDeletion, checkReplacement, creationErrors } from '../write/write-rules.ts';
 import { withNotes } from './import-plan.ts';
 import type { ImportOptions, ImportResult, Plan } from './import-plan.ts';
 import { candidateOf } from './imported-link.ts';
-import type { ImportedLink } from './imported-link.ts';
+import type { Candidate, ImportedLink } from './imported-link.ts';
 import { planImport } from './plan-import.ts';
 import type { Row } from './plan-import.ts';
 import { withTrialLinks } from './trial-links.ts';
@@ -46,11 +46,24 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
         );
       } catch (error) {
         const { message, field, reason } = asServiceError(error);
+        // Some programs free the code of a deleted link by adding a suffix to it, which no link here can have.
+        if (link.removalReason === 'deleted' && field === 'code')
+          return { status: 'skipped', message: `the link is deleted, and ${message}` };
         return { status: 'invalid', message, field, reason };
       }
     });
-    return importRows(context, await inKnownDomains(context, checked, options), options, 1);
+    return importRows(context, withoutSuperseded(await inKnownDomains(context, checked, options)), options, 1);
   };
+}
+
+/** The old system may have given the code or external ID of a deleted link to a new one, which takes precedence. */
+function withoutSuperseded(rows: readonly Row[]): readonly Row[] {
+  const isDeleted = (row: Row): boolean => !('status' in row) && row.removal?.reason === 'deleted';
+  if (!rows.some(isDeleted)) return rows;
+  const idOf = ({ creatorId, given }: Candidate): string => JSON.stringify([creatorId, given.externalId]);
+  const names = new Set(rows.flatMap((row) => ('status' in row || isDeleted(row) ? [] : [row.code, idOf(row)])));
+  const skipped = { status: 'skipped', message: 'the link is deleted, and a live row replaces it' } as const;
+  return rows.map((row) => (!('status' in row) && isDeleted(row) && names.has(row.code ?? idOf(row)) ? skipped : row));
 }
 
 async function inKnownDomains(
@@ -135,17 +148,18 @@ async function permitted(context: CreateContext, plans: readonly Plan[], options
   });
 }
 
-/** Rejects the updates that the caller could not make with other requests. */
+/** Rejects the updates and deletions that the caller could not make with other requests. */
 async function permittedUpdate(context: CreateContext, plan: Plan, options: ImportOptions): Promise<Plan> {
-  if (plan.replace === undefined) return plan;
+  const { replace, remove } = plan;
   try {
-    await checkReplacement(context, plan.replace, options);
+    if (replace !== undefined) await checkReplacement(context, replace, options);
+    if (remove !== undefined) await checkDeletion(context, remove, options);
   } catch (thrown) {
     const error = asServiceError(thrown);
     if (!rowErrors.has(error.kind)) throw error;
     return { status: 'invalid', message: error.message };
   }
-  return withNotes(plan, plan.message, ...(withWarnings(context.policy, plan.replace.after).warnings ?? []));
+  return withNotes(plan, plan.message, ...((replace && withWarnings(context.policy, replace.after).warnings) ?? []));
 }
 
 /** Rejects the plans whose external ID belongs to another link. A link in the trash may share its ID. */
@@ -171,15 +185,16 @@ async function withClaimedIds(context: CreateContext, plans: readonly Plan[], op
   });
 }
 
-/** Names the aliases of the links that updates stop, or give to another owner. */
+/** Names the aliases of the links that updates stop, delete, or give to another owner. */
 async function withAliasNotes(context: CreateContext, plans: readonly Plan[], options: ImportOptions): Promise<Plan[]> {
   const codes = plans
     .flatMap(({ replace }) => replace ?? [])
     .filter(({ before, after }) => stopsAliases(after) || after.creatorId !== before.link.creatorId)
-    .map(({ after }) => after.code);
+    .map(({ after }) => after.code)
+    .concat(plans.flatMap(({ remove }) => remove?.code ?? []));
   const { byTarget, doubt } = await aliasNames(context, codes, options);
   return plans.map((plan) => {
-    const code = plan.replace?.after.code;
+    const code = (plan.replace?.after ?? plan.remove)?.code;
     if (code === undefined || !codes.includes(code)) return plan;
     const names = byTarget.get(code);
     return withNotes(plan, plan.message, names && aliasWarning(code, names), doubt);

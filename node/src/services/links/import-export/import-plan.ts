@@ -24,8 +24,10 @@ export interface ImportOptions extends WriteOptions, OwnerRestriction {
   readonly isAdmin?: boolean | undefined;
 }
 
+type WriteStatus = 'created' | 'renamed' | 'updated' | 'restored' | 'deleted';
+
 export interface ImportResult {
-  readonly status: 'created' | 'exists' | 'renamed' | 'updated' | 'restored' | 'conflict' | 'skipped' | 'invalid';
+  readonly status: WriteStatus | 'exists' | 'conflict' | 'skipped' | 'invalid';
   readonly code?: string | undefined;
   readonly message?: string | undefined;
   /** The fields that an update changes, or that cause a conflict. */
@@ -44,6 +46,8 @@ export interface Plan extends ImportResult {
     /** Whether later imports must treat the result like an edit. */
     readonly isEdit: boolean;
   };
+  /** The link to move to the trash. */
+  readonly remove?: Link;
 }
 
 /** A row that describes a link, and not a tombstone. */

@@ -72,6 +72,8 @@ export interface Candidate extends Pick<ImportLink, 'link' | 'removal' | 'versio
   /** The code, including its domain. Undefined if the code must be derived from the link's content. */
   readonly code: string | undefined;
   readonly domain: string | undefined;
+  /** Within this owner's links, the row's external ID names a link. */
+  readonly creatorId: string;
   readonly warnings: readonly string[];
   /** The row before validation, which shows the fields that it omits. */
   readonly given: ImportedLink;
@@ -85,12 +87,12 @@ const lostPassword = 'the password is unknown, so the link is disabled; set a pa
 type Caller = Pick<WriteOptions, 'actor'> &
   OwnerRestriction & { readonly isAdmin?: boolean | undefined; readonly defaultCreatorId?: string | undefined };
 
-/** Validates and converts a row. Returns undefined to skip an expired link without a code. @throws ServiceError invalid */
+/** Validates and converts a row. Returns undefined for an expired link that nothing names. @throws ServiceError invalid */
 export function candidateOf(context: CreateContext, row: ImportedLink, caller: Caller): Candidate | undefined {
   const warnings: string[] = [];
   const nowMs = context.clock.nowMs();
   const isExpired = row.removalReason === undefined && (row.expiresAtMs ?? Infinity) <= nowMs;
-  if (isExpired && row.code === undefined) return undefined;
+  if (isExpired && !isNamed(row)) return undefined;
   if (Math.min(row.createdAtMs ?? 0, row.removedAtMs ?? 0) < 0) throw invalid('a time must not be before 1970');
   const { code, domain } = nameOf(context, row);
   const creatorId = row.creatorId ?? caller.defaultCreatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
@@ -101,7 +103,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   if (link?.expiresAtMs !== undefined && !isExpired) checkExpiry(link.expiresAtMs, nowMs);
   if (link !== undefined && lacksHash(row)) warnings.push(lostPassword);
   const removal = link && !isExpired ? undefined : removalOf(context, row, link);
-  if (removal !== undefined && code === undefined) throw invalid('a removed link needs a code');
+  if (removal !== undefined && !isNamed(row)) throw invalid('a removed link needs a code or an external ID');
   let versions: readonly LinkVersion[] = [];
   try {
     if (!isExpired) versions = versionsOf(context, whole, caller);
@@ -111,7 +113,11 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
     if (kind !== 'invalid') throw error;
     warnings.push(`the history was ignored: ${message}`);
   }
-  return withExpiredLink(context, whole, { code, domain, link, removal, versions, warnings, given: row });
+  return withExpiredLink(context, whole, { code, domain, creatorId, link, removal, versions, warnings, given: row });
+}
+
+function isNamed({ code, externalId }: ImportedLink): boolean {
+  return (code ?? externalId) !== undefined;
 }
 
 /** Gives an expired link its fields and its owner, unless the row only reserves a code. */

@@ -53,10 +53,9 @@ test('an expired row reports its unknown password once', async () => {
   expect(result?.message?.match(/the password is unknown/g)).toHaveLength(1);
 });
 
-test('a row neither removes an existing link nor starts it after its expiry', async () => {
+test('a row does not start an existing link after its expiry', async () => {
   const { one, links, shards } = start();
   await links.create({ ...row, expiresAtMs: shards.nowMs + 60_000 }, options);
-  expect((await one({ code: 'a', removalReason: 'deleted' }, update))?.message).toContain('never removes a link');
   expect(
     (await one({ ...row, validFromMs: shards.nowMs + 90_000 }, { ...update, keepEdits: true }))?.message,
   ).toContain('validFrom must be');

@@ -8,7 +8,7 @@ import { importMarks, isUneditedImport, wasImported } from '@shortlink/common/li
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/links/link-origin.ts';
 import type { DeadReason, Link } from '../../../core/links/rows/link.ts';
 import type { LiveRow } from './import-plan.ts';
-import type { ImportedLink } from './imported-link.ts';
+import type { Candidate, ImportedLink } from './imported-link.ts';
 
 export interface LocalEdit {
   readonly message: string;
@@ -23,7 +23,7 @@ const precisionsMs = [86_400_000, 60_000, 1000];
  * Returns why the row describes another link, which no update may write over this one. Another creation time alone is
  * no such reason, because two clusters can each have created the same link.
  */
-export function otherLinkReason({ given }: LiveRow, link: Link, keepEdits: boolean): string | undefined {
+export function otherLinkReason({ given }: Candidate, link: Link, keepEdits: boolean): string | undefined {
   const { isExport, uncertainFields } = given.source ?? {};
   const isSame = hasSameCreation(given, link);
   // A spreadsheet may have converted the code of any exported row, unless the client says otherwise.
@@ -34,15 +34,17 @@ export function otherLinkReason({ given }: LiveRow, link: Link, keepEdits: boole
 }
 
 /** Returns the change that an update with this row would undo, if any. */
-export function localEditOf(row: LiveRow, link: Link, removal: DeadReason | undefined): LocalEdit | undefined {
+export function localEditOf(row: Candidate, link: Link, removal: DeadReason | undefined): LocalEdit | undefined {
   const { given } = row;
   if (removal === 'deleted') return { message: 'the link was deleted here', takesTotal: false };
   if (isCurrentVersion(given, link)) return undefined;
   const isSame = hasSameCreation(given, link);
   if (!wasImported(link) && given.source?.isExport !== true)
     return { message: `the link of ${link.creatorId} is not known to come from an import`, takesTotal: false };
-  if (isSame === false && link.url !== row.link.url)
-    return { message: 'the link was imported with another creation time and destination', takesTotal: false };
+  if (isSame === false && link.url !== row.link?.url) {
+    const fields = row.link === undefined ? 'creation time' : 'creation time and destination';
+    return { message: `the link was imported with another ${fields}`, takesTotal: false };
+  }
   if (isUneditedImport(link) && !isLocalExport(given, link)) return undefined;
   return { message: `the link was changed here at ${timeText(link.updatedAtMs)}`, takesTotal: wasImported(link) };
 }
@@ -53,8 +55,8 @@ export function isEditedExport({ given }: LiveRow, link: Link): boolean {
 }
 
 /** A later version than the link's comes from another cluster. */
-function isLocalExport({ source, updatedAtMs = 0 }: ImportedLink, link: Link): boolean {
-  return source?.isExport === true && updatedAtMs <= originalUpdateMs(link);
+function isLocalExport({ source, updatedAtMs = 0, removedAtMs = 0 }: ImportedLink, link: Link): boolean {
+  return source?.isExport === true && Math.max(updatedAtMs, removedAtMs) <= originalUpdateMs(link);
 }
 
 function isCurrentVersion(given: ImportedLink, link: Link): boolean {

@@ -36,7 +36,7 @@ export async function planImport(
     holders: new Map<string, Holder | undefined>(),
     states: new Map<string, readonly Link[]>(),
     key: reuse && derived.length > 0 ? await context.finder.key(options) : undefined,
-    identified: await identifiedCodes(context, derived, options),
+    identified: await identifiedCodes(context, rows, options),
     similar: new Map<Candidate, readonly string[]>(),
     descriptions: new Set(reuse ? derived.map(({ link }) => descriptionOf(link)) : []),
   };
@@ -80,7 +80,9 @@ export async function planImport(
 
 /** An update cannot tell an edited row without a code from a new one, so it names the link that the row may mean. */
 async function withTwinNotes(context: ReuseContext, plans: readonly Plan[], options: ImportOptions): Promise<Plan[]> {
-  const rows = plans.flatMap(({ create }) => (create && isLive(create) && create.code === undefined ? create : []));
+  const rows = plans.flatMap(({ create }) =>
+    create && isLive(create) && (create.code ?? create.link.externalId) === undefined ? create : [],
+  );
   const lists = await context.finder.similarCodes(rows.map(wantedOf), {}, options);
   const twins = new Map<Candidate | undefined, string | undefined>(rows.map((row, i) => [row, lists[i]?.[0]]));
   return plans.map((plan) => {
@@ -91,21 +93,22 @@ async function withTwinNotes(context: ReuseContext, plans: readonly Plan[], opti
   });
 }
 
-/** Returns the codes of the links that have the external IDs of these rows. */
+/** Returns the codes of the links that have the external IDs of rows that may need one, even if they are in the trash. */
 async function identifiedCodes(
   context: ReuseContext,
-  rows: readonly LiveRow[],
-  { deadlineMs }: ImportOptions,
+  rows: readonly Row[],
+  { deadlineMs, onConflict }: ImportOptions,
 ): Promise<ReadonlyMap<Candidate, string | undefined>> {
   const items = rows
-    .map((row) => ({ row, creatorId: row.link.creatorId, externalId: row.link.externalId }))
+    .filter((row): row is Candidate => !('status' in row) && (row.code === undefined || onConflict === 'rename'))
+    .map((row) => ({ row, creatorId: row.creatorId, externalId: row.link?.externalId ?? row.given.externalId?.trim() }))
     .filter(hasExternalId);
   return new Map(
     await useIdRecords(
       context,
       items,
       { deadlineMs },
-      (record, { row }) => [row, record.current()?.link.code] as const,
+      (record, { row }) => [row, (record.current() ?? record.links().at(-1))?.link.code] as const,
     ),
   );
 }

@@ -4,7 +4,7 @@
 // A row without a usable code has short sequences of derived codes. Used codes keep their tombstones forever, so the link
 // of an earlier import is always before the first unused code. It still belongs to the row after it was edited,
 // restricted or removed; otherwise, a repeated import would publish a copy without those changes.
-import { assert, defined } from '@shortlink/common/assert.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { importMarks } from '@shortlink/common/links/import-mark.ts';
 import { publicAttributeNames } from '@shortlink/common/links/link-attributes.ts';
 import type { Alphabet } from '../../../core/links/codes/code-space.ts';
@@ -70,8 +70,14 @@ export class RowPlanner {
       if (used === undefined) return this.#create(row, row.code);
       if (!isLive(row) || !this.#mayRename(row, used)) return this.#existing(row, used);
     }
-    assert(isLive(row), 'a removed link has a code');
-    return this.#planDerived(row);
+    const identified = this.#known.identified.get(row);
+    const holder = identified === undefined ? undefined : this.#at(identified);
+    // A renamed row passes over a link in the trash, whether that has its code or its external ID.
+    if (holder !== undefined && (row.code === undefined || holder.removal !== 'deleted'))
+      return this.#existing(row, holder);
+    if (isLive(row)) return this.#planDerived(row);
+    const state = row.removal?.reason === 'deleted' ? 'is deleted' : 'has expired';
+    return { status: 'skipped', message: `the link ${state}, and has no code` };
   }
 
   /** A link that has or had the row's destination is the row's own, and a renamed copy would bypass its changes. */
@@ -89,9 +95,6 @@ export class RowPlanner {
   }
 
   #planDerived(row: LiveRow): Plan {
-    const identified = this.#known.identified.get(row);
-    const holder = identified === undefined ? undefined : this.#at(identified);
-    if (holder !== undefined) return this.#existing(row, holder);
     const reuse = this.#options.reuse === true && row.link.externalId === undefined;
     const note = this.#derivationNote(row);
     const sequences = this.#contentSequences(row);
@@ -182,12 +185,13 @@ export class RowPlanner {
 
   #existing(row: Candidate, used: UsedCode): Plan {
     const { code, link } = used;
-    const isDerived = code !== row.code;
+    const isDerived = code !== row.code && code !== this.#known.identified.get(row);
     if (isDerived && isLive(row) && this.#mayBeForged(row, used))
       return { status: 'conflict', message: 'another owner has the code that earlier releases gave this row' };
     const isClaimed = this.#claims.has(code);
     let obstacle: string | undefined;
-    if (isClaimed || (!isDerived && row.given.source?.isRepeat === true)) obstacle = 'an earlier row has the same code';
+    if (isClaimed || (!isDerived && row.given.source?.isRepeat === true))
+      obstacle = `an earlier row has the same ${isDerived || code === row.code ? 'code' : 'external ID'}`;
     // An unrelated link could have the derived code by chance.
     else if (isDerived && link?.url !== row.link?.url) obstacle = 'give the row this code to replace the destination';
     let plan = planExisting(row, used, this.#options, obstacle);
@@ -195,7 +199,8 @@ export class RowPlanner {
       const message = 'the link is in the trash, and its expiry has passed; give the row a new or empty expiry';
       plan = { status: 'conflict', code, message };
     }
-    const holder = plan.replace ? { link: plan.replace.after, removal: undefined, isBlocked: false } : used;
+    let holder: Holder = plan.remove ? { ...used, removal: 'deleted' } : used;
+    if (plan.replace) holder = { link: plan.replace.after, removal: row.removal?.reason, isBlocked: false };
     if (!isClaimed) this.#claims.set(code, { row, holder });
     return plan;
   }

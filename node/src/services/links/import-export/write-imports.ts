@@ -9,10 +9,12 @@ import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { ownDedup } from '../../shared/idempotency-keys.ts';
+import { proposeCommand } from '../../shared/propose-command.ts';
 import { trackedWrite } from '../../shared/request-writes.ts';
-import { failureOf } from '../../shared/result-errors.ts';
+import { asServiceError, failureOf } from '../../shared/result-errors.ts';
 import { recordAliases } from '../aliases/alias-records.ts';
 import { responseBytes } from '../response-size.ts';
+import { deleteKeepingBlock } from '../write/block-link.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import type { Plan } from './import-plan.ts';
 
@@ -20,6 +22,7 @@ import type { Plan } from './import-plan.ts';
 const proposalMaxLinks = 256;
 const overheadBytes = 1024;
 const lostRaces = new Set(['taken', 'revisionMismatch', 'notFound', 'blocked']);
+const lostDeletions = new Set(['preconditionFailed', 'notFound', 'gone', 'linkBlocked']);
 
 type ImportCommand = ImportLink | ReplaceLink;
 
@@ -51,8 +54,25 @@ export async function writeImports(
       }
     }),
   );
-  await Promise.all(writes);
+  const deletions = plans
+    .flatMap(({ remove }) => remove ?? [])
+    .map(async (link) =>
+      deleteLink(context, link, { deadlineMs, actor }).catch((error: unknown) => {
+        if (!lostDeletions.has(asServiceError(error).kind)) throw error;
+        taken.add(link.code);
+      }),
+    );
+  await Promise.all([...writes, ...deletions]);
   return taken;
+}
+
+async function deleteLink(context: CreateContext, link: Link, options: WriteOptions): Promise<void> {
+  const { code, revision: ifRevision, creatorId: ifCreator } = link;
+  await deleteKeepingBlock(context, code, options, async () => {
+    const command = { type: 'deleteLink', dedup: ownDedup(context), code, ifRevision, ifCreator } as const;
+    const result = await proposeCommand(context.shards, command, options);
+    if (result.kind !== 'deleted') throw failureOf(result);
+  });
 }
 
 function commandOf(

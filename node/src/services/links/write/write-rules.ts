@@ -229,7 +229,7 @@ export async function checkUpdates(
 /** The link is read only if the writer is confined and the code has a repair. @throws ServiceError */
 export async function checkDeletion(
   context: CreateContext,
-  { code }: DeleteLink,
+  { code }: Pick<DeleteLink, 'code'>,
   options: WriteOptions,
 ): Promise<void> {
   checkWriter(context, options.actor);

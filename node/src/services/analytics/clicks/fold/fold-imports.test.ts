@@ -22,7 +22,7 @@ async function importDay({ tools }: Cluster, requests: number): Promise<void> {
   for (let request = 0; request < requests; request++) {
     const visitor = { ...person, hasReferrer: true, referrerHost: `r${1000 + request}.example` };
     const visits = Array.from({ length: 96 }, (_, i) => ({ visitor, atMs: pastMs + (i * hourMs) / 4, count: 1 }));
-    await importVisits(tools, link, visits, options);
+    await importVisits(tools, [{ link, visits }], options);
   }
 }
 
@@ -68,7 +68,7 @@ test('a backlog that fits in memory writes each cell once', async () => {
 test('visits on more days than fit into a command are folded in several steps', async () => {
   const { shards, tools, reader, fold, records } = clickCluster();
   const visits = Array.from({ length: 1600 }, (_, i) => ({ visitor: person, atMs: nowMs - i * dayMs, count: 1 }));
-  await importVisits(tools, link, visits, options);
+  await importVisits(tools, [{ link, visits }], options);
   const writes = vi.spyOn(shards, 'write');
   await fold();
   const folds = writes.mock.calls.flatMap(([, [command]]) => (command?.type === 'foldClicks' ? command.folds : []));

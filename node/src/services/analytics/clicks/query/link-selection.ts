@@ -10,7 +10,7 @@ import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import type { Link } from '../../../../core/links/rows/link.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import { shortened } from '../../../../ports/deadline.ts';
-import type { CallOptions, Shards } from '../../../../ports/shards.ts';
+import type { CallOptions, ReadOptions, Shards } from '../../../../ports/shards.ts';
 import { normalizeUtm, selectsUtm, utmFields, utmMatcher, utmPhrases } from '../../../../ports/utm-values.ts';
 import { targetCodeOf } from '../../../links/aliases/alias-targets.ts';
 import { checkCreatorId } from '../../../links/fields/link-fields.ts';
@@ -240,18 +240,29 @@ export async function selectedLink(
   return link;
 }
 
-/**
- * Looks up a link. Statistics must stay readable without a quorum, so the lookup falls back to a stale read of this
- * node's data. An expired link keeps its statistics for as long as it has a history.
- */
-async function linkOf({ links, clock }: SelectionDependencies, code: string, options: ClickOptions): Promise<Link> {
+/** An expired link keeps its statistics for as long as it has a history. @throws ServiceError */
+export async function linkWithClicks(
+  { links }: SelectionDependencies,
+  code: string,
+  options: ClickOptions & ReadOptions,
+): Promise<Link> {
   try {
-    return await links.get(code, { ...shortened(clock, options, { share: 1 / 3 }), consistency: 'linearizable' });
+    return await links.get(code, options);
   } catch (error) {
-    if (error instanceof ServiceError && error.kind === 'gone') {
-      const [latest] = await links.history(code, { ...options, consistency: 'linearizable' });
-      if (latest?.action === 'expired') return latest.link;
-    }
+    if (!(error instanceof ServiceError && error.kind === 'gone')) throw error;
+    const [latest] = await links.history(code, options);
+    if (latest?.action === 'expired') return latest.link;
+    throw error;
+  }
+}
+
+/** Statistics must stay readable without a quorum, so this lookup falls back to a stale read of this node's data. */
+async function linkOf(dependencies: SelectionDependencies, code: string, options: ClickOptions): Promise<Link> {
+  const { links, clock } = dependencies;
+  try {
+    const prompt = shortened(clock, options, { share: 1 / 3 });
+    return await linkWithClicks(dependencies, code, { ...prompt, consistency: 'linearizable' });
+  } catch (error) {
     if (!(error instanceof ServiceError && (error.kind === 'unavailable' || error.kind === 'timeout'))) throw error;
     return links.get(code, { ...options, consistency: 'stale' }).catch(() => {
       // A stale read may miss a link that exists, so report the original error.
