@@ -46,6 +46,16 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     ],
   },
   {
+    step: "only an application's own key can purge",
+    histories: [
+      {
+        pattern: /^purgeOwn: .* status: (?:200 → 403|0 → \d)$/,
+        example: 'invite; createLink as=ann-session; purgeOwn link=menu as=ann-session',
+        diverges: true,
+      },
+    ],
+  },
+  {
     step: 'The metric `shortlink_node_writable`',
     interfaces: ['metrics > shortlink_node_writable > was removed'],
   },

@@ -86,7 +86,7 @@ export interface Methods {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkPurge>;
   }, options?: CallOptions) => Promise<PurgedLink>;
-  /** Permanently erase your links with an external ID or a tag. Erases the live, deleted and expired links of one owner, with their history and clicks. While the response has `nextCursor`, repeat the request with it. */
+  /** Permanently erase links by external ID, tag or owner. Erases live, deleted and expired links with their history and clicks. Requires an administrator, or the key of the application that owns the links. While the response has `nextCursor`, repeat the request with it. */
   readonly purgeLinks: (input: {
     readonly ack?: HeaderOptions['ack'];
     readonly body: Loose<LinkSelectionPurge>;
@@ -3014,10 +3014,14 @@ export interface LinkRestore {
 export interface LinkSelectionPurge {
   /** Selects the links with this ID. */
   readonly externalId?: string;
-  /** Selects the links with this tag, instead of an ID. */
+  /** Selects the links with this tag, which must be in lower case. */
   readonly tag?: string;
-  /** By default, the owner of the caller's new links. Only an administrator can name another. */
+  /** Selects all links, statistics and shared reports of `creatorId`. Requires an administrator. */
+  readonly everything?: boolean;
+  /** The owner of the links. An application can omit it. An administrator must specify it, select a team or pass `allOwners`. */
   readonly creatorId?: string;
+  /** Selects among the links of all owners. Requires an administrator. */
+  readonly allOwners?: boolean;
   /** Lists the links, and erases nothing. */
   readonly dryRun?: boolean;
   /** The cursor returned with the previous page. */
@@ -3446,9 +3450,11 @@ export interface PurgedLink {
 export interface PurgedLinks {
   /** The links that this request erased, or would erase. */
   readonly codes: ReadonlyArray<string>;
+  /** The selected owner. With `allOwners`, the owners of the links in `codes`. */
+  readonly creatorIds?: ReadonlyArray<string>;
   /** The blocked links that remain. Only an administrator can erase them. */
   readonly blockedCodes: ReadonlyArray<string>;
-  /** Omitted once every link has been handled. */
+  /** Omitted once the purge is complete. */
   readonly nextCursor?: string;
   /** Names the aliases of the links. */
   readonly warnings?: ReadonlyArray<string>;

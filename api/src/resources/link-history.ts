@@ -122,19 +122,26 @@ export const linkHistoryOperations = {
     method: 'POST',
     path: '/api/v1/links:purgeAll',
     tag: 'links',
-    summary: 'Permanently erase your links with an external ID or a tag',
+    summary: 'Permanently erase links by external ID, tag or owner',
     description:
-      'Erases the live, deleted and expired links of one owner, with their history and clicks. While the response has `nextCursor`, repeat the request with it.',
+      'Erases live, deleted and expired links with their history and clicks. Requires an administrator, or the key of the application that owns the links. While the response has `nextCursor`, repeat the request with it.',
     isIdempotent: true,
     headers: ['ack'],
     body: z
       .strictObject({
         externalId: z.string().optional().describe('Selects the links with this ID.'),
-        tag: z.string().optional().describe('Selects the links with this tag, instead of an ID.'),
+        tag: z.string().optional().describe('Selects the links with this tag, which must be in lower case.'),
+        everything: z
+          .boolean()
+          .optional()
+          .describe('Selects all links, statistics and shared reports of `creatorId`. Requires an administrator.'),
         creatorId: z
           .string()
           .optional()
-          .describe("By default, the owner of the caller's new links. Only an administrator can name another."),
+          .describe(
+            'The owner of the links. An application can omit it. An administrator must specify it, select a team or pass `allOwners`.',
+          ),
+        allOwners: z.boolean().optional().describe('Selects among the links of all owners. Requires an administrator.'),
         dryRun: z.boolean().optional().describe('Lists the links, and erases nothing.'),
         cursor,
       })
@@ -145,10 +152,14 @@ export const linkHistoryOperations = {
       schema: z
         .object({
           codes: z.array(linkCode).describe('The links that this request erased, or would erase.'),
+          creatorIds: z
+            .array(z.string())
+            .optional()
+            .describe('The selected owner. With `allOwners`, the owners of the links in `codes`.'),
           blockedCodes: z
             .array(linkCode)
             .describe('The blocked links that remain. Only an administrator can erase them.'),
-          nextCursor: z.string().optional().describe('Omitted once every link has been handled.'),
+          nextCursor: z.string().optional().describe('Omitted once the purge is complete.'),
           warnings: warnings.describe('Names the aliases of the links.'),
           ...copies,
         })

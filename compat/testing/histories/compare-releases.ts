@@ -79,7 +79,7 @@ export async function compareReleases(
 }
 
 /** Most of these steps have a declared difference that would end a generated history. The examples compare them. */
-const divergingSteps = ['removeDomain', 'setHosts', 'keyForPerson', 'changeAddress', 'nameSeveralPeople'];
+const divergingSteps = ['removeDomain', 'setHosts', 'keyForPerson', 'changeAddress', 'nameSeveralPeople', 'purgeOwn'];
 
 /** Removes the steps that the older release lacks, and the one whose results depend on timing. */
 function comparable(plan: Plan, { level }: Build): Plan {

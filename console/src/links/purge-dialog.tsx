@@ -25,8 +25,8 @@ export function PurgeDialog({ code, onClose }: { readonly code: string; readonly
       onClose={onClose}
     >
       <p class="muted">
-        Its destination, history and clicks are erased. This cannot be undone. The code stays reserved: no restore or
-        import can bring the link back. To correct an import, repeat it and update the links instead.
+        Its destination, history and clicks are erased. This cannot be undone. The code stays reserved, and neither the
+        trash nor an import can bring the link back. To correct an import, repeat it and update the links instead.
       </p>
     </Dialog>
   );

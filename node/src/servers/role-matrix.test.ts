@@ -43,9 +43,9 @@ const all: Cases = [...belonging, 'foreign', 'foreignFromTeam'];
  */
 const allowed: Record<Role, Partial<Record<LinkOperation['needs'], Cases>>> = {
   viewer: { read: all, watchCode: all },
-  member: { read: selected, create: selected, write: selected, transfer: belonging, erase: selected },
-  contributor: { read: all, watchCode: all, create: selected, write: selected, transfer: belonging, erase: selected },
-  editor: { read: all, watchCode: all, create: all, write: all, transfer: all, erase: selected },
+  member: { read: selected, create: selected, write: selected, transfer: belonging, erase: ['own'] },
+  contributor: { read: all, watchCode: all, create: selected, write: selected, transfer: belonging, erase: ['own'] },
+  editor: { read: all, watchCode: all, create: all, write: all, transfer: all, erase: ['own'] },
   auditor: { read: all, watchCode: all },
   admin: { read: all, watchCode: all, create: all, write: all, transfer: all, erase: all, admin: all },
 };

@@ -17,6 +17,7 @@ export const healthMetrics = {
         'clickFoldLag',
         'clickRetention',
         'linkRetention',
+        'linkErasure',
         'coldExpiry',
         'streamRetention',
         'aliasScan',

@@ -8,6 +8,7 @@ import { linkRow, plausibleLinks, rowKey } from '../../core/chunk/testing/state-
 import { testChunk } from '../../core/lifecycle/testing/chunk-records.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import { encodeRecordRow, recordSuffix } from '../../core/statemachine/rows/record-row.ts';
+import { internalSeries, seriesHeadKey } from '../../core/statemachine/rows/series-row.ts';
 import { objectOf } from '../cold/object-store/chunk-object.ts';
 import { ChunkCluster } from '../cold/testing/chunk-cluster.ts';
 import { findPurgedLinks } from './find-purged-links.ts';
@@ -30,4 +31,21 @@ it('finds the chunk with a purged link, and loads each filter once for many purg
 
   expect(await findPurgedLinks({ ...context, ...pacing }, chunks, () => true)).toEqual(new Set(['affected']));
   expect(chunks.map(({ object }) => reads.filter((bytes) => bytes === object.tailBytes).length)).toEqual([1, 1, 1]);
+});
+
+it('finds the chunk with the click series of an erased owner', async () => {
+  const { context, files } = defined((await ChunkCluster.start({ nodes: 1 })).nodes[0], 'node');
+  const keys = {
+    marker: recordSuffix('linkPurge', internalSeries('ann', 'creator')),
+    affected: seriesHeadKey(internalSeries('ann', 'creator')),
+    other: seriesHeadKey(internalSeries('bob', 'creator')),
+  };
+  const value = encodeRecordRow({ value: emptyBytes, revision: 1, expiresAtMs: undefined });
+  const chunks = Object.entries(keys).map(([name, key], i) => {
+    const { bytes, summary } = buildChunk([{ key: rowKey(namespaces.record, key), value }], defaultChunkParameters);
+    files.files.set(name, bytes);
+    return { ...testChunk(name, [3 - i, 3 - i]), object: objectOf(name, summary) };
+  });
+  const pacing = { yieldThread: async () => {}, pace: async () => {} };
+  expect(await findPurgedLinks({ ...context, ...pacing }, chunks, () => true)).toEqual(new Set(['affected']));
 });

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { concatBytes, keyAfter } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes, fromUtf8, keyAfter } from '@shortlink/common/bytes.ts';
 import { candidateOf, runsOf } from '../../core/lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../core/lifecycle/chunk-set.ts';
 import type { ChunkRecord } from '../../core/lifecycle/types.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import { recordKinds } from '../../core/statemachine/rows/record-row.ts';
+import { isOverviewSeries } from '../../core/statemachine/rows/series-row.ts';
 import type { ChunkContext } from '../cold/base/chunk-context.ts';
 import { rowsOfChunk, rowsOfRun } from '../cold/read/rows-of-chunk.ts';
 
@@ -16,7 +17,8 @@ const marks = {
 /**
  * Returns the names of the chunks that still contain a purged link, according to the purge markers in newer runs. A
  * link's history and clicks are never older than the link's oldest row. Merging all runs from the newest down to such a
- * chunk therefore also erases the history and the clicks.
+ * chunk therefore also erases the history and the clicks. The marker of an erased owner names that owner's click series,
+ * whose head is in every run that has its rows.
  * @throws ObjectStoreError, ObjectMissingError, ChunkCorruptError
  */
 export async function findPurgedLinks(
@@ -39,10 +41,15 @@ export async function findPurgedLinks(
   return found;
 }
 
-/** Yields the link row's key for each purge marker in a run, one block at a time. */
+/** Yields the key of the link row or series head for each purge marker in a run, one block at a time. */
 async function* purgedKeys(context: ChunkContext, run: ChunkRun): AsyncGenerator<readonly Uint8Array[]> {
   for await (const rows of rowsOfRun(context, run, [marks]))
-    yield rows.map(({ key }) => concatBytes(Uint8Array.of(namespaces.link), key.subarray(marks.gte.length)));
+    yield rows.map(({ key }) => purgedKey(key.subarray(marks.gte.length))).sort(compareBytes);
+}
+
+function purgedKey(id: Uint8Array): Uint8Array {
+  const prefix = isOverviewSeries(fromUtf8(id)) ? [namespaces.record, recordKinds.seriesHead] : [namespaces.link];
+  return concatBytes(Uint8Array.from(prefix), id);
 }
 
 async function hasAnyRow(context: ChunkContext, chunk: ChunkRecord, keys: readonly Uint8Array[]): Promise<boolean> {

@@ -52,6 +52,7 @@ export function callerOf(principal: Principal): Caller {
     issuerCreatorId,
     personCreatorId,
     isAdmin,
+    isApplication: principal.isApplication === true && (principal.sessionId ?? memberId) === undefined,
     viewer: principal.signedId === undefined && principal.may(allLinks) ? viewerOf(principal) : undefined,
   };
 }

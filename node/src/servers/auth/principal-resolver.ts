@@ -62,7 +62,7 @@ export const certificatePrincipal = scopedPrincipal({ name: 'client certificate'
 export class PrincipalResolver {
   readonly #sources: Sources;
   readonly #bearers = new WeakMap<Credentials, Bearer>();
-  readonly #keyPrincipals = new WeakMap<ApiKey, { readonly limit: Role; readonly principal: Principal }>();
+  readonly #keyPrincipals = new WeakMap<ApiKey, { readonly limit: Role | undefined; readonly principal: Principal }>();
   #index: TokenIndex | undefined;
 
   constructor(sources: Sources) {
@@ -157,7 +157,7 @@ export class PrincipalResolver {
     const key = id === undefined ? undefined : stored?.apiKeys[lookup](id);
     if (stored === undefined || key === undefined) return undefined;
     const userId = key.userId ?? stored.apiKeys.holderIdOf(key);
-    if (userId === undefined) return stored.apiKeys.isUnbound(key) ? undefined : this.#ofKeyWithin(key, 'admin');
+    if (userId === undefined) return stored.apiKeys.isUnbound(key) ? undefined : this.#ofKeyWithin(key, undefined);
     const ignoresAbsence = lookup === 'active';
     const user = stored.users.peek(userId);
     const role = user && stored.users.roleOf(user);
@@ -169,10 +169,14 @@ export class PrincipalResolver {
     return principal && untilMs < principal.expiresAtMs ? { ...principal, expiresAtMs: untilMs } : principal;
   }
 
-  #ofKeyWithin(key: ApiKey, limit: Role): Principal {
+  /** `limit` is the role of the key's holder. The key of an application has none. */
+  #ofKeyWithin(key: ApiKey, limit: Role | undefined): Principal {
     const cached = this.#keyPrincipals.get(key);
-    if (cached?.limit === limit) return cached.principal;
-    const principal = principalOfApiKey(limitedTo(key, limit));
+    if (cached !== undefined && cached.limit === limit) return cached.principal;
+    const principal =
+      limit === undefined
+        ? { ...principalOfApiKey(key), isApplication: true }
+        : principalOfApiKey(limitedTo(key, limit));
     this.#keyPrincipals.set(key, { limit, principal });
     return principal;
   }
@@ -286,7 +290,7 @@ function principalOfEntry(entry: TokenEntry): Principal {
   const identity = unforgedIdentity(entry);
   const principal =
     entry.scope === 'limited' ? limitedPrincipal(identity, entry.grants ?? []) : scopedPrincipal(identity, entry.scope);
-  return { ...principal, tokenHash: entry.hash };
+  return { ...principal, tokenHash: entry.hash, isApplication: true };
 }
 
 export function apiKeyIdOf(principalId: string | undefined): string | undefined {

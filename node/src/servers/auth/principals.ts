@@ -23,6 +23,8 @@ export interface Principal {
   readonly scope: Scope | undefined;
   /** Allows the operations that are marked for auditors. This is not a grant, so a signed token cannot carry it. */
   readonly isAuditor?: boolean;
+  /** Set for a key or static token that belongs to no person, and for its sessions. */
+  readonly isApplication?: boolean;
   /** Set if the principal may access only the links of this creator. */
   readonly owner?: string | undefined;
   /** Set if the principal may change only the links of this creator. If `owner` is set, the two are equal. */

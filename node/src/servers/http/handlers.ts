@@ -147,7 +147,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   };
   return {
     ...linkHandlers(services, shortUrls, localUrls),
-    ...linkHistoryHandlers(services.links, shortUrls),
+    ...linkHistoryHandlers(services.links, services.apiKeys, shortUrls),
     ...linkControlHandlers(services, shortUrls),
     ...teamHandlers(services),
     ...eventHandlers(services.events, services),

@@ -2,7 +2,6 @@
 // Looks up the links that have an external ID.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { attributeProblem } from '@shortlink/common/links/link-attributes.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { unscannedError } from './external-ids/id-claims.ts';
@@ -10,6 +9,7 @@ import { useIdRecords } from './external-ids/id-records.ts';
 import type { IdRecord, KeptLink, OwnedId } from './external-ids/id-records.ts';
 import { anonymousCreatorId, checkCreatorId } from './fields/link-fields.ts';
 import type { OwnerRestriction } from './fields/link-fields.ts';
+import { externalIdFilter } from './fields/link-filters.ts';
 
 export interface IdQuery {
   readonly externalId: string;
@@ -40,9 +40,7 @@ export async function readIdRecord(
   { deadlineMs }: CallOptions,
 ): Promise<IdRecord> {
   checkCreatorId(creatorId);
-  const externalId = given.trim();
-  const problem = externalId === '' ? 'externalId must not be empty' : attributeProblem('externalId', externalId);
-  if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'externalId' });
+  const externalId = externalIdFilter(given);
   const [record] = await useIdRecords(dependencies, [{ creatorId, externalId }], { deadlineMs }, (one) => one);
   return defined(record, 'record of an ID');
 }

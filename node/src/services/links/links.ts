@@ -37,7 +37,9 @@ import type { IdQuery } from './find-by-id.ts';
 import { listAcrossShards } from './link-pages.ts';
 import type { LinkPage, ListQuery } from './link-pages.ts';
 import { purgeMatching } from './purge-matching.ts';
-import type { PurgedLinks, PurgeQuery, TagSearch } from './purge-matching.ts';
+import type { PurgedLinks } from './purge-matching.ts';
+import type { PurgeQuery } from './purge-selection.ts';
+import type { PurgeDependencies, PurgeOptions } from './purge-steps.ts';
 import { linkHistory, restoreLink } from './retention/link-history.ts';
 import type { HistoryEntry, RestoreOptions } from './retention/link-history.ts';
 import { purgeLink, remainingCopies } from './retention/purge-link.ts';
@@ -105,7 +107,7 @@ export interface LinksService {
   /** Erases a live, deleted or expired link of any creator. */
   purge(code: string, options: MutationOptions): Promise<Purged>;
   /** Erases one owner's links that have an external ID or a tag. */
-  purgeMatching(query: PurgeQuery, options: WriteOptions): Promise<PurgedLinks>;
+  purgeMatching(query: PurgeQuery, options: PurgeOptions): Promise<PurgedLinks>;
   /** Returns the live or expired link that has an external ID. */
   find(query: IdQuery, options: WriteOptions & OwnerRestriction): Promise<KeptLink>;
   trash(query: TrashQuery, options: QueryOptions & OwnerRestriction): Promise<TrashPage>;
@@ -120,7 +122,7 @@ export interface LinksService {
  * are not combined.
  */
 export function newLinksService(
-  dependencies: FinderDependencies & TagSearch,
+  dependencies: FinderDependencies & PurgeDependencies,
   policy: LinkPolicy,
   soon: (run: () => void) => void = (run) => run(),
 ): LinksService {

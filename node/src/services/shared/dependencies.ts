@@ -57,6 +57,8 @@ export interface Caller {
   /** The creator ID of the person behind the credential, even if it is bound to a team. */
   readonly personCreatorId?: string | undefined;
   readonly isAdmin?: boolean | undefined;
+  /** Set if the client uses the key or static token of an application directly, and acts as that application. */
+  readonly isApplication?: boolean | undefined;
   /** Set for the calls of the Kubernetes operator. */
   readonly isOperator?: boolean | undefined;
   /** Set if the client may read all links. The grants of other clients name exact creator IDs. */

@@ -179,6 +179,11 @@ function titlesOf({ fetchTitles, titleNetworks }: Config['links'], { destination
   return new Titles({ sender, clock: systemClock, destinations, userAgent: `shortlink-title-bot/${version}` });
 }
 
+/** The longest interval between commits of clicks, and one more flush interval for the commit itself. */
+function clickDelay({ counters, clicks }: Config) {
+  return { maxMs: Math.max(counters.flushMs, clicks.maxFlushMs) + counters.flushMs, timers: systemTimers };
+}
+
 /** The file is read on every call, because only rare administrative requests need it. */
 function declaredIn(file: string): ServiceDependencies['declared'] {
   return file === '' ? undefined : () => readFileSync(file, 'utf8').split(/\s+/);
@@ -217,7 +222,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const counts = newCountBuffer({ ...timedDependencies, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
   const search = searchService(config, { ...dependencies, policy }, indexes);
-  const links = newLinksService({ ...dependencies, search }, policy, atIterationEnd);
+  const links = newLinksService({ ...dependencies, search, clickDelay: clickDelay(config) }, policy, atIterationEnd);
   const maintenance = ports.maintenance && connectMaintenance(ports.maintenance);
   const clicks = clickServices(
     { ...dependencies, links, search, reader: ports.clicks ?? newClickReader(dependencies) },

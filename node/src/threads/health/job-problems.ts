@@ -8,6 +8,7 @@ const jobs: Readonly<Record<JobName, { readonly reason: HealthReason; readonly w
   clickFoldLag: { reason: 'FoldsFailing', work: 'find unfolded clicks' },
   clickRetention: { reason: 'RetentionFailing', work: 'apply clicks.keepDays' },
   linkRetention: { reason: 'RetentionFailing', work: 'apply links.keepExpiredDays' },
+  linkErasure: { reason: 'RetentionFailing', work: 'erase the remaining data of discarded links' },
   coldExpiry: { reason: 'RetentionFailing', work: 'collect the expired links in chunks' },
   aliasScan: { reason: 'RetentionFailing', work: 'record the existing aliases' },
   keyMigration: { reason: 'RetentionFailing', work: 'convert the stored API keys' },

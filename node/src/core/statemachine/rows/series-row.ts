@@ -6,9 +6,10 @@ import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { emptyBytes, fitsUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { bucketMs, seriesEndMs } from '@shortlink/common/data/series.ts';
 import type { Resolution } from '@shortlink/common/data/series.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ClickPosition } from './click-position.ts';
-import { readClickPosition, writeClickPosition } from './click-position.ts';
+import { clickPosition, entriesPerSeriesMax, readClickPosition, writeClickPosition } from './click-position.ts';
 import { recordSuffix } from './record-row.ts';
 import { expectVersion, readOptionalNumber, writeOptionalNumber } from './wire-fields.ts';
 
@@ -153,6 +154,12 @@ export function encodeSeriesHead({ retentionMs, totals, folded }: SeriesHead): U
 
 /** The head of an erased series, which ignores additions. */
 export const erasedHead: Uint8Array = emptyBytes;
+
+/** Returns the head of a click series without visits, which counts only the segments after `revision`. */
+export function restartedHead(revision: Revision): Uint8Array {
+  const folded = { position: clickPosition(revision, entriesPerSeriesMax - 1), visits: 0 };
+  return encodeSeriesHead({ retentionMs: undefined, totals: new Map(), folded });
+}
 
 export function isErasedHead(bytes: Uint8Array | undefined): boolean {
   return bytes?.length === 0;

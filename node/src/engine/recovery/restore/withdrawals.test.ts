@@ -4,9 +4,13 @@ import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
+import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
 import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { servicesOver, userPolicy } from '../../../servers/testing/api-fixture.ts';
+import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
+import { importVisits } from '../../../services/analytics/clicks/record/import-visits.ts';
+import { person } from '../../../services/analytics/clicks/testing/click-cluster.ts';
 import { takeVisit } from '../../../services/links/visit/visit-limits.ts';
 import { invitedAdminsId } from '../../../services/people/deactivations.ts';
 import { migrateKeys } from '../../../services/people/key-migration.ts';
@@ -102,6 +106,37 @@ async function restore(
   restored.cluster.chunks.cluster.nowMs = old.cluster.chunks.cluster.nowMs;
   return { ...restored, report };
 }
+
+it('keeps the statistics of an erased owner erased, and counts later clicks', async () => {
+  const old = await start();
+  const visit = async ({ cluster, links, run }: Started, code: string, creatorId: string) => {
+    const link = await run(links.create({ code, url, creatorId }, timeout));
+    const visits = [{ visitor: person, atMs: cluster.chunks.cluster.nowMs, count: 1 }];
+    await run(importVisits(cluster.dependencies, link, visits, timeout));
+  };
+  const totals = async ({ clicks, run }: Started) => {
+    const queries = ['ann', 'bob'].map((creatorId) => ({ creatorId, currentLinks: false, interval: 'day' }) as const);
+    return (await run(Promise.all(queries.map(async (query) => clicks.stats(query, timeout))))).map(
+      ({ allTime }) => allTime.clicks,
+    );
+  };
+  await visit(old, 'a', 'ann');
+  await old.run(foldPartitions({ ...old.cluster.dependencies, keepDays: 0, pace: async () => {} }, 1, allPartitions));
+  await visit(old, 'b', 'ann');
+  await visit(old, 'c', 'bob');
+  await old.cluster.upload();
+  const atMs = await old.settle();
+  expect(await totals(old)).toEqual([2, 1]);
+  await old.run(old.links.purgeMatching({ everything: true, creatorId: 'ann' }, timeout));
+  await old.settle();
+  const { bucket } = old.cluster.chunks;
+  const restored = await restore(old, bucket, new MemoryBucket(), { copy: true, atMs });
+  expect(await totals(restored)).toEqual([0, 1]);
+  const rows = await restored.run(restored.records('clickRow').list({ limit: 10 }, linearizable));
+  expect(rows.records.filter(({ id }) => id.startsWith('ann'))).toEqual([]);
+  await visit(restored, 'd', 'ann');
+  expect(await totals(restored)).toEqual([1, 1]);
+});
 
 /** Makes the backup `first`, splits the shard, and then withdraws one of each thing. */
 async function changedCluster(isCold: boolean) {

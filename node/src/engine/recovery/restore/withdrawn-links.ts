@@ -24,6 +24,7 @@ import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/reco
 import type { RecordKind, RecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';
 import { differingRows } from './differing-rows.ts';
+import { isErasedOwner, ownerErasures } from './erased-owners.ts';
 import type { ChangedRow } from './hot-rows.ts';
 import { changedRecord, changedRow } from './row-changes.ts';
 import type { Change, RecordContent, RowPlace, WithdrawalKind } from './row-changes.ts';
@@ -62,8 +63,13 @@ export async function* linkChanges(comparison: LinkComparison, shard: Span): Asy
   if (comparison.newer.length === 0) return;
   const states = [comparison.restored, ...comparison.newer];
   const purged = new Set<string>();
-  for await (const rows of differingRows(states, tables, shard))
+  const owners = new Set<string>();
+  const isMarker = (_: unknown, i: number): boolean => tables[i % tables.length] === 'linkPurge';
+  for await (const rows of differingRows(states, tables, shard)) {
+    for (const { id, values } of rows) if (isErasedOwner(id, values.filter(isMarker))) owners.add(id);
     yield rows.flatMap((row) => changeOf(comparison, row, purged) ?? []);
+  }
+  if (owners.size > 0) yield* ownerErasures(states, shard, owners);
   if (purged.size > 0) yield* erasures(states, shard, purged);
 }
 

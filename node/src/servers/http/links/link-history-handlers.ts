@@ -6,12 +6,17 @@ import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import type { Purged } from '../../../services/links/retention/purge-link.ts';
+import type { ApiKeys } from '../../../services/people/api-keys.ts';
 import type { Handlers } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 
 const dayMs = 86_400_000;
 
-export function linkHistoryHandlers(links: LinksService, shortUrls: ShortUrls): Handlers<typeof linkHistoryOperations> {
+export function linkHistoryHandlers(
+  links: LinksService,
+  apiKeys: ApiKeys,
+  shortUrls: ShortUrls,
+): Handlers<typeof linkHistoryOperations> {
   const keptUntil = (latest: LinkVersion | undefined): string | undefined => {
     const timeMs = latest && links.keptUntilMs(latest);
     return timeMs === undefined ? undefined : formatTimestamp(timeMs);
@@ -40,8 +45,18 @@ export function linkHistoryHandlers(links: LinksService, shortUrls: ShortUrls): 
       return { warnings: warnings.length === 0 ? undefined : warnings, ...copiesJson(purged) };
     },
     purgeLinks: async ({ body }, { options }) => {
-      const { codes, blockedCodes, nextCursor, warnings, ...purged } = await links.purgeMatching(body, options);
-      return { codes, blockedCodes, nextCursor, ...(warnings.length > 0 && { warnings }), ...copiesJson(purged) };
+      const hasKey = async (creatorId: string): Promise<boolean> =>
+        (await apiKeys.listService(options)).some((key) => key.creatorId === creatorId);
+      const purged = await links.purgeMatching(body, { ...options, hasKey });
+      const { codes, creatorIds, blockedCodes, nextCursor, warnings } = purged;
+      return {
+        codes,
+        creatorIds,
+        blockedCodes,
+        nextCursor,
+        ...(warnings.length > 0 && { warnings }),
+        ...copiesJson(purged),
+      };
     },
     getExpiryPolicy: async () => {
       const keepMs = links.expiredKeepMs();

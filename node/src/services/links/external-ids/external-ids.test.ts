@@ -25,7 +25,7 @@ const url = 'https://example.org/';
 const externalId = '0035g00000AbCdE';
 const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
 const policy = { codeLength: 8, destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() } };
-const app = { name: 'App', creatorId: 'app', owner: 'app', writeOwner: 'app' };
+const app = { name: 'App', creatorId: 'app', owner: 'app', writeOwner: 'app', isApplication: true };
 const conflict = { kind: 'conflict', field: 'externalId' };
 let shards: FakeShards;
 let dependencies: FinderDependencies;
@@ -242,7 +242,9 @@ test('after a restore, lookups and claims wait for the scan to record a link who
   ])
     await expect(write()).rejects.toThrow('still indexing');
   await expect(find()).rejects.toMatchObject({ kind: 'unavailable' });
-  await expect(links.purgeMatching({ externalId }, options)).rejects.toMatchObject({ kind: 'unavailable' });
+  await expect(links.purgeMatching({ externalId }, { ...options, actor: app })).rejects.toMatchObject({
+    kind: 'unavailable',
+  });
   await new AliasScan({
     ...dependencies,
     timers: { after: () => () => {} },
@@ -344,8 +346,8 @@ describe('a purge', () => {
     await create({ code: 'other' });
     await create({ code: 'bobs', creatorId: 'bob', tags });
     shards.nowMs += 2;
-    expect((await purge({ tag: 'Customer-7', dryRun: true })).codes).toHaveLength(59);
-    const purged = await purge({ tag: 'Customer-7' });
+    expect((await purge({ tag: 'customer-7', dryRun: true })).codes).toHaveLength(59);
+    const purged = await purge({ tag: 'customer-7' });
     expect(purged).toMatchObject({ codes: { length: 59 }, blockedCodes: ['c3'], nextCursor: undefined });
     expect([...(await codesOf()), ...(await codesOf('bob'))].toSorted()).toEqual(['bobs', 'c3', 'other']);
     expect((await links.trash({ limit: 100 }, options)).removals).toEqual([]);

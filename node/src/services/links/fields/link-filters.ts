@@ -19,6 +19,14 @@ export function tagFilter(given: string): string {
   throw new ServiceError('invalid', `no link can have the tag ${JSON.stringify(given)}: ${problem}`, { field: 'tag' });
 }
 
+/** Returns the stored form of an external ID. @throws ServiceError invalid */
+export function externalIdFilter(given: string): string {
+  const externalId = given.trim();
+  const problem = externalId === '' ? 'externalId must not be empty' : attributeProblem('externalId', externalId);
+  if (problem !== undefined) throw new ServiceError('invalid', problem, { field: 'externalId' });
+  return externalId;
+}
+
 /** Returns the stored form of a code, which may be written as a path. @throws ServiceError invalid */
 export function codeFilter(given: string): string {
   try {

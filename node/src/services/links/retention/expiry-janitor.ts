@@ -2,7 +2,7 @@
 // Applies the retention of expired links in all shards and tiers, on the node that leads the first shard. In a cluster
 // without `keepsExpiredLinks`, it first scans all codes once, to recover the expired links that are stored as tombstones.
 // Both tasks only propose `retainExpired`, which decides by the link's current row, so concurrent or repeated runs are
-// harmless.
+// harmless. The same node erases what discarded links leave behind (`discarded-links.ts`).
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, emptyBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
@@ -18,11 +18,13 @@ import { jsonRecords } from '../../records/json-records.ts';
 import { newRecordStore } from '../../records/records.ts';
 import type { RecordStore } from '../../records/records.ts';
 import type { QueryOptions, ServiceDependencies } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
 import type { JobTools } from '../../shared/leader-jobs.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import type { LinkRetention } from '../fields/link-retention.ts';
 import { ColdExpiry } from './cold-expiry.ts';
+import { eraseDiscardedEvents, eraseEvents, eraseFormerDestinations } from './discarded-links.ts';
 
 interface JanitorTools extends ServiceDependencies, JobTools {
   readonly retention: LinkRetention;
@@ -41,6 +43,10 @@ const commandsPerProposal = 8;
 const roundIntervalMs = 5000;
 const coldExpiryIntervalMs = 60_000;
 const sweepIntervalMs = 3_600_000;
+const firstErasureMs = 600_000;
+/** Gives webhooks time to deliver the events of a link that is discarded as soon as it is deleted. */
+const erasureMinAgeMs = 3_600_000;
+const destinationScanIntervalMs = 24 * 3_600_000;
 const timeoutMs = 30_000;
 
 export class ExpiryJanitor {
@@ -48,6 +54,8 @@ export class ExpiryJanitor {
   readonly #progress: RecordStore<ScanProgress>;
   readonly #jobs: JobScheduler;
   #isScanned = false;
+  /** The monotonic time of the last complete scan of former destinations. */
+  #destinationsScannedAtMs = -Infinity;
   /** The time of each shard's last successful sweep. */
   readonly #sweptAtMs = new Map<ShardId, number>();
 
@@ -58,6 +66,7 @@ export class ExpiryJanitor {
     this.#jobs.repeat('linkRetention', async () => this.round(), roundIntervalMs);
     const coldExpiry = new ColdExpiry(tools, this.#jobs, tools.retention.holdLinksAfterMs);
     this.#jobs.repeat('coldExpiry', async () => coldExpiry.round(), coldExpiryIntervalMs);
+    this.#jobs.repeat('linkErasure', async () => this.eraseDiscarded(), sweepIntervalMs, firstErasureMs);
   }
 
   stop(): void {
@@ -81,6 +90,22 @@ export class ExpiryJanitor {
     if (isScanDue) await this.#scan(map, keepMs);
     if (!isSweepDue) return;
     for (const { id } of due) await this.#jobs.attempt('linkRetention', async () => this.#sweep(id, keepMs));
+  }
+
+  /** @throws ServiceError */
+  async eraseDiscarded(): Promise<void> {
+    const { shards, clock, retention } = this.#tools;
+    const [firstLed] = await ledShards(this.#tools);
+    const isActive = (): boolean => !this.#jobs.isStopped && !isRetentionHeld(currentMap(shards), clock.nowMs());
+    if (firstLed === undefined || firstLed !== shards.map()?.shards[0]?.id) return;
+    const context = { ...this.#tools, policy: retention };
+    while (isActive()) if (await eraseDiscardedEvents(context, erasureMinAgeMs, this.#page())) break;
+    if (clock.monotonicMs() - this.#destinationsScannedAtMs < destinationScanIntervalMs) return;
+    for (let after: string | undefined = ''; after !== undefined;) {
+      if (!isActive()) return;
+      after = await eraseFormerDestinations(this.#tools, after, this.#page());
+    }
+    this.#destinationsScannedAtMs = clock.monotonicMs();
   }
 
   /** The position is a code, so it stays valid when shards split or merge. */
@@ -116,11 +141,12 @@ export class ExpiryJanitor {
       const [page] = await shards.read(shard, [read], this.#page());
       assert(page?.kind === 'trash', 'a trash read returns removals');
       const due = page.removals.filter(({ action, link }) => action === 'expired' && link.expiredUrl === undefined);
-      await this.#retain(
-        shard,
-        due.map(({ link }) => link.code),
-        keepMs,
-      );
+      const codes = due.map(({ link }) => link.code);
+      // The events come first, because nothing leads to them once the link is discarded.
+      for (const code of codes)
+        while (!(await eraseEvents(this.#tools, { code, untilRevision: Infinity }, this.#page())))
+          if (this.#jobs.isStopped) return;
+      await this.#retain(shard, codes, keepMs);
       before = page.next;
     }
     this.#sweptAtMs.set(shard, clock.nowMs());

@@ -105,6 +105,16 @@ export async function* findReports(
   }
 }
 
+/** Deletes the reports that cover the links of one owner. @throws ServiceError */
+export async function eraseOwnerReports(
+  dependencies: ServiceDependencies,
+  creatorId: string,
+  options: CallOptions,
+): Promise<void> {
+  for await (const { id, value } of findReports(dependencies, { includesExpired: true }, options))
+    if (value.creatorId === creatorId) await reportStore(dependencies).delete(id, { deadlineMs: options.deadlineMs });
+}
+
 /** Deletes the reports of every link that has used the code. @throws ServiceError */
 export async function eraseReports(
   dependencies: ServiceDependencies,
