@@ -56,6 +56,13 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     ],
   },
   {
+    step: '`spec.backup.interval` defaults to the longest gap',
+    interfaces: [
+      'charts > shortlink-cluster > values > spec > backup > interval > default changed from "24h" to none',
+      'resource > v1alpha1 > spec > backup > interval > default changed from "24h" to none',
+    ],
+  },
+  {
     step: 'The metric `shortlink_node_writable`',
     interfaces: ['metrics > shortlink_node_writable > was removed'],
   },

@@ -64,7 +64,7 @@ spec:
                   maxLength: 60
             spec:
               type: object
-              description: The desired state of the link. The nodes reject other changes to these fields.
+              description: The desired state of the link. The nodes reject other changes to the fields that are cleared if they are omitted.
               required: [clusterRef, code, url]
               properties:
                 clusterRef:
@@ -179,6 +179,25 @@ spec:
                   type: integer
                   description: The HTTP status of the redirect. It cannot be combined with rules, forwardPath or a template.
                   enum: [301, 302, 303, 307, 308]
+                cardTitle:
+                  type: string
+                  description: The title of the card that chat and social apps show. If omitted, the link keeps its value.
+                  maxLength: 512
+                cardDescription:
+                  type: string
+                  description: The description on that card. If omitted, the link keeps its value.
+                  maxLength: 1024
+                cardImageUrl:
+                  type: string
+                  description: The URL of the image on that card. If omitted, the link keeps its value.
+                  maxLength: 2048
+                externalId:
+                  type: string
+                  description: Your own ID for the link, which its click events include. If omitted, the link keeps its value.
+                  maxLength: 255
+                reportClicks:
+                  type: boolean
+                  description: Whether clicks cause `link.clicked` events. If omitted, the link keeps its value.
                 deletionPolicy:
                   type: string
                   description: >-

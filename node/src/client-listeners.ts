@@ -50,6 +50,7 @@ import { certificateProbe } from './threads/health/certificate-probe.ts';
 import { droppedCountsProbe } from './threads/health/dropped-counts.ts';
 import { JobProblems } from './threads/health/job-problems.ts';
 import { ProblemReporter } from './threads/health/problem-reporter.ts';
+import { stoppedBackupsProbe } from './threads/health/stopped-backups.ts';
 import { LiveWorker } from './threads/live/live-worker.ts';
 import { groupMetrics } from './threads/main/group-metrics.ts';
 import { openRooms } from './threads/main/node-rooms.ts';
@@ -347,7 +348,7 @@ function newConsoleSite({ links, redirect }: Config, { domains }: Services): Con
   }));
 }
 
-function startJobs({ links }: Config, services: Services, dependencies: ListenerDependencies) {
+function startJobs({ links, backup }: Config, services: Services, dependencies: ListenerDependencies) {
   const { access, engine, metrics, hub, onError } = dependencies;
   const jobs = new JobProblems(metrics);
   const problems = new ProblemReporter('main', new RemoteEngine(portChannel(engine.connect()), atOnce));
@@ -355,6 +356,8 @@ function startJobs({ links }: Config, services: Services, dependencies: Listener
   problems.watch(certificateProbe('tls.api.certFile', () => access.tlsCertificate?.tls.cert, systemClock));
   problems.watch(droppedCountsProbe(hub, systemClock));
   problems.watch(() => problemIf('PublicUrlCaptured', captureProblem(links.publicUrl, services.shards.map())));
+  const { shards, backupRecord: record } = services;
+  if (!backup.isChosen) problems.watch(stoppedBackupsProbe({ record, shards, clock: systemClock, onError }));
   return [
     problems,
     startPublicHostRecorder(

@@ -16,7 +16,6 @@ import type { KubeDiscovery } from './ports/discovery.ts';
 import type { KubeApi, KubeObject, Resource } from './ports/kube-api.ts';
 import type { Logger } from './ports/logger.ts';
 import { Actor } from './reconcile/actor.ts';
-import { ApiPods } from './reconcile/api-pods.ts';
 import { CertificateWriter } from './reconcile/certificates/certificate-writer.ts';
 import { Epochs } from './reconcile/epochs.ts';
 import { KeyHandler, keyKind } from './reconcile/keys/key-handler.ts';
@@ -25,10 +24,10 @@ import { Caches } from './reconcile/kube/caches.ts';
 import { claims, clusters, machines, ownedAndWatched, pods, storageClasses } from './reconcile/kube/watched.ts';
 import { LinkHandler, linkKind } from './reconcile/links/link-handler.ts';
 import { WarningReader } from './reconcile/observe/warnings.ts';
-import { PodRetries } from './reconcile/pod-retries.ts';
 import { Reconciler } from './reconcile/reconciler.ts';
 import { ResourceController } from './reconcile/resources/resource-controller.ts';
 import type { KubeAccess } from './reconcile/resources/resource-reconciler.ts';
+import { RoutineWriter } from './reconcile/routine-writer.ts';
 import { publishClusters } from './reconcile/status/cluster-metrics.ts';
 import type { ClusterMetrics } from './reconcile/status/cluster-metrics.ts';
 import { eventOf } from './reconcile/status/event-text.ts';
@@ -236,8 +235,7 @@ export class Operator {
       caches: new Caches([...this.#all, ...this.#optional]),
       cachedReads,
       warnings: new WarningReader(api, clock),
-      podRetries: new PodRetries(api, clock),
-      apiPods: new ApiPods(api),
+      routineWriter: new RoutineWriter({ api, applier, expectations }),
       pki: nodePki,
       actor: new Actor({ api, applier, expectations, cachedReads, certificates }),
       applier,

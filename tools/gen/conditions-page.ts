@@ -6,6 +6,7 @@ import { eventReason, eventTable, failedEventReason } from '../../operator/src/r
 import { failureEventTable } from '../../operator/src/reconcile/status/failure-events.ts';
 import { reasonIn } from '../../operator/src/reconcile/status/health-reasons.ts';
 import { reshardingEventTable } from '../../operator/src/reconcile/status/resharding-status.ts';
+import { restoreEvent } from '../../operator/src/reconcile/status/restore-event.ts';
 import { code, page, table } from './base/markdown.ts';
 
 const intro = `The operator reports a cluster's state through conditions and events. View them with \`kubectl get slc NAME -o wide\`,
@@ -64,7 +65,7 @@ export function conditionsPage(): string {
     'The operator also reports the [splits and merges](../operations/shards.md) and the [backups](../operations/backup.md) that the cluster performs.',
     table(
       ['reason', 'type', 'meaning'],
-      Object.values({ ...reshardingEventTable, ...backupEventTable }).map(({ reason, type, meaning }) => [
+      Object.values({ ...reshardingEventTable, ...backupEventTable, restoreEvent }).map(({ reason, type, meaning }) => [
         code(reason),
         type,
         meaning,

@@ -21,7 +21,12 @@ metadata:
   {{- include "shortlink-cluster.routeMetadata" (list $ $routeName $values.annotations) | nindent 2 }}
 spec:
   parentRefs:
-    {{- toYaml $values.parentRefs | nindent 4 }}
+    {{- /* Argo CD reports drift if the API server adds a default inside these lists, so they include all defaults. */}}
+    {{- range $values.parentRefs }}
+    {{- $parent := dict "group" "gateway.networking.k8s.io" "kind" "Gateway" }}
+    {{- range $field, $value := . }}{{ $_ := set $parent $field $value }}{{ end }}
+    {{- list $parent | toYaml | nindent 4 }}
+    {{- end }}
   hostnames:
     {{- range $hosts }}
     - {{ .host | quote }}
@@ -33,8 +38,11 @@ spec:
             type: PathPrefix
             value: {{ .path }}
       backendRefs:
-        - name: {{ $name | quote }}
+        - group: ""
+          kind: Service
+          name: {{ $name | quote }}
           port: {{ .port }}
+          weight: 1
       {{- if and .live $timeout }}
       timeouts:
         request: {{ $timeout | quote }}

@@ -311,10 +311,11 @@ spec:
                     url:
                       type: string
                       description: >-
-                        Bucket and prefix for backups, in the format of `objectStore.url`. If unset, no backups are made.
+                        Bucket and prefix for backups, in the format of `objectStore.url`. An empty string states that the
+                        cluster needs no backups. If it is omitted although backups were configured or made, `BackupsCurrent` is false.
                         No setting is inherited from `objectStore` if the two URLs have different schemes.
                       maxLength: 264
-                      pattern: ^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
+                      pattern: ^$|^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$
                     endpoint:
                       type: string
                       description: Address of the server with the backup bucket. Defaults to `objectStore.endpoint`.
@@ -351,8 +352,8 @@ spec:
                     interval:
                       type: string
                       description: >-
-                        Interval between scheduled backups. With 0s, backups are made only on request.
-                      default: 24h
+                        Interval between scheduled backups. With 0s, backups are made only on request. Defaults to 24h, or
+                        to the longest gap in `schedule` if that is more than a day.
                       maxLength: 20
                       pattern: ^([0-9]+(ms|s|m|h))+$
                       x-kubernetes-validations:
@@ -1452,7 +1453,7 @@ spec:
                       default: 302
                     serveWithoutQuorum:
                       type: boolean
-                      description: If true, a pod without a quorum stays in the redirect Service while it can serve stale redirects, and leaves only the API Service. A partitioned pod then also keeps receiving visitors. Defaults to `status.defaultServeWithoutQuorum`. A change restarts the pods.
+                      description: If true, pods keep serving stale redirects while none of them has a quorum. A pod without a quorum leaves the Services while another pod has one. Defaults to `status.defaultServeWithoutQuorum`. A change restarts the pods.
                     maxAgeSeconds:
                       type: integer
                       format: int32
@@ -2468,7 +2469,7 @@ spec:
                 paused:
                   type: boolean
                   description: >-
-                    If true, the operator updates the status but makes no other changes. The cluster continues to serve
+                    If true, the operator only updates the status, and routes traffic to the pods that have a quorum. The cluster continues to serve
                     requests and recover from failures.
                   default: false
                 suspend:
@@ -2602,6 +2603,15 @@ spec:
                   type: integer
                   format: int32
                   description: Number of ready pods.
+                cutOffPods:
+                  type: array
+                  description: The pods that Kubernetes reports as ready, but that have no quorum. They get traffic only while no pod has one.
+                  maxItems: 64
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    description: The name of a pod.
+                    maxLength: 63
                 readyPods:
                   type: string
                   description: Number of ready and desired pods, such as `2/3`.

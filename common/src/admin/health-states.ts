@@ -141,6 +141,13 @@ export const healthStates = {
     meaning: 'A shard’s checkpoint is more than five minutes late.',
     todo: 'See [old checkpoints](../operations/runbooks/ShortLinkCheckpointOld.md).',
   },
+  BackupsStopped: {
+    severity: 'warning',
+    affects: ['backups'],
+    alert: 'ShortLinkBackupsNotCurrent',
+    meaning: 'The cluster has made backups, but `backup.url` is missing from a node’s options.',
+    todo: 'Set `backup.url` again, or set it to an empty value to [end the backups](../operations/backup.md#end-backups).',
+  },
   BackupsDiverged: {
     severity: 'warning',
     affects: ['backups'],

@@ -21,7 +21,7 @@ export const backupOptions = {
   'backup.url': {
     ...objectStoreOptions['objectStore.url'],
     field: 'spec.backup.url',
-    help: 'Second object store, which receives backups. Must be the same on all nodes. If unset, no backups are made. It inherits no objectStore.* options if the two URLs have different schemes.',
+    help: 'Second object store, which receives backups. Must be the same on all nodes. If unset, no backups are made, which is a health problem once the cluster has made one. An empty value ends backups on purpose. It inherits no objectStore.* options if the two URLs have different schemes.',
   },
   'backup.endpoint': {
     ...objectStoreOptions['objectStore.endpoint'],

@@ -59,7 +59,7 @@ export function loadConfig(sources: ConfigSources): Loaded {
   const normalized = normalize(resolved.values, new Set(problems.map((problem) => problem.option)), sources.container);
   problems.push(...normalized.problems);
   if (problems.length > 0) return { problems };
-  const config: Config = nestValues(normalized.values);
+  const config: Config = nestValues({ ...normalized.values, 'backup.isChosen': resolved.given.has('backup.url') });
   return { config: freezeDeep(config), warnings };
 }
 

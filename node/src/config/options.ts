@@ -336,4 +336,9 @@ export type RawConfig = RawValues<typeof options>;
 /** All values, including derived ones, by dotted name. */
 export type FlatConfig = Values<typeof options>;
 /** All values as a frozen, nested object, such as `config.redirect.maxAgeSeconds`. */
-export type Config = Nested<FlatConfig>;
+export type Config = Nested<
+  FlatConfig & {
+    /** Whether `backup.url` was given. An empty value states that the cluster needs no backups. */
+    readonly 'backup.isChosen': boolean;
+  }
+>;

@@ -34,7 +34,7 @@ import {
 import { CacheAdminService, DeleteCacheRequestSchema, PutCacheRequestSchema } from '@shortlink/proto/caches.ts';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import type { ServiceClient } from '@shortlink/proto/grpc-service.ts';
-import { LinksService } from '@shortlink/proto/links.ts';
+import { LinkAdminService, LinksService } from '@shortlink/proto/links.ts';
 import { ManagedService, SyncDomainsRequestSchema } from '@shortlink/proto/managed.ts';
 import { callSalvage } from '@shortlink/proto/salvage.ts';
 import type {
@@ -78,6 +78,7 @@ const wrongName: ReadonlySet<status> = new Set([status.NOT_FOUND, status.ALREADY
 type Admin = ServiceClient<typeof AdminService> &
   ServiceClient<typeof CacheAdminService> &
   ServiceClient<typeof LinksService> &
+  ServiceClient<typeof LinkAdminService> &
   ServiceClient<typeof ManagedService>;
 
 /**
@@ -288,6 +289,7 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
       ...serviceClient(AdminService, client),
       ...serviceClient(CacheAdminService, client),
       ...serviceClient(LinksService, client),
+      ...serviceClient(LinkAdminService, client),
       ...serviceClient(ManagedService, client),
     };
     this.#clients.set(address, { client, admin, denial });

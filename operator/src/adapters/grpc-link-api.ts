@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { create } from '@bufbuild/protobuf';
 import { timestampFromMs, timestampMs } from '@bufbuild/protobuf/wkt';
-import { Metadata } from '@grpc/grpc-js';
+import { Metadata, status } from '@grpc/grpc-js';
 import { defined } from '@shortlink/common/assert.ts';
 import type { ErrorKind } from '@shortlink/common/errors.ts';
 import { isEmptyValue, optionAttributes } from '@shortlink/common/links/link-attributes.ts';
@@ -10,9 +10,10 @@ import {
   CreateLinkRequestSchema,
   DeleteLinkRequestSchema,
   GetLinkRequestSchema,
+  RecoverLinkRequestSchema,
   UpdateLinkRequestSchema,
 } from '@shortlink/proto/links.ts';
-import type { Link, LinksService } from '@shortlink/proto/links.ts';
+import type { Link, LinkAdminService, LinksService } from '@shortlink/proto/links.ts';
 import { LinkRejectedError } from '../ports/link-api.ts';
 import type { LinkApi, LinkFields, StoredLink } from '../ports/link-api.ts';
 
@@ -29,6 +30,9 @@ const rejections: readonly ErrorKind[] = [
   'tooLarge',
 ];
 
+/** Nodes of the previous release lack the call that recovers a link. */
+const unrecoverable: ReadonlySet<unknown> = new Set([status.NOT_FOUND, status.UNIMPLEMENTED]);
+
 export interface CallOptions {
   readonly metadata: Metadata;
   readonly deadline: number;
@@ -37,7 +41,10 @@ export interface CallOptions {
 /** Runs a gRPC call on one node. */
 type Call = <T>(
   signal: AbortSignal,
-  run: (client: ServiceClient<typeof LinksService>, options: CallOptions) => Promise<T>,
+  run: (
+    client: ServiceClient<typeof LinksService> & ServiceClient<typeof LinkAdminService>,
+    options: CallOptions,
+  ) => Promise<T>,
 ) => Promise<T>;
 
 export function grpcLinkApi(callNode: Call): LinkApi {
@@ -59,6 +66,16 @@ export function grpcLinkApi(callNode: Call): LinkApi {
       const pending = disabled ? { validFrom: timestampFromMs(pendingUntilMs) } : {};
       const request = create(CreateLinkRequestSchema, { link: { ...initial, ...pending, code, creatorId } });
       return storedLink(await call(signal, async (client, options) => client.createLink(request, options)));
+    },
+    async recover(code, creatorId, signal) {
+      const request = create(RecoverLinkRequestSchema, { code, creatorId });
+      const recovered = await call(signal, async (client, options) =>
+        client.recoverLink(request, options).catch((error: unknown) => {
+          if (error instanceof Error && 'code' in error && unrecoverable.has(error.code)) return undefined;
+          throw error;
+        }),
+      );
+      return recovered && storedLink(recovered);
     },
     async update({ code, revision, isPending }, { disabled, ...changes }, signal) {
       const cleared = Object.entries(changes).flatMap(([name, value]) => (isEmptyValue(value) ? [name] : []));

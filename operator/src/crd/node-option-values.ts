@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
+import { intervalOfSchedule } from './backup-interval.ts';
 import { durationMs } from './duration.ts';
 import { nodeOptions } from './node-options.ts';
 import { quantityBytes } from './quantity.ts';
@@ -14,10 +15,13 @@ export type NodeOptionValue = string | number | boolean | readonly string[];
 const pathStyles: Readonly<Record<string, string>> = { Auto: 'auto', Always: 'true', Never: 'false' };
 
 /**
- * The nodes' defaults for the fields that have another default in the CRD. Existing resources have stored these values,
+ * The nodes' defaults for the fields that have another default in the CRD, or none. Existing resources have stored these values,
  * so omitting them keeps their pod hash.
  */
-export const nodeDefaults: Readonly<Partial<Record<string, unknown>>> = { 'spec.shutdown.lameDuck': '2s' };
+export const nodeDefaults: Readonly<Partial<Record<string, unknown>>> = {
+  'spec.shutdown.lameDuck': '2s',
+  'spec.backup.interval': '24h',
+};
 
 /**
  * The options whose default has changed on the nodes, with the former one. Existing resources store that value, and their
@@ -50,13 +54,20 @@ function withInvitations(cluster: ShortLinkCluster): object {
   return { spec: { ...spec, signIn: { ...spec.signIn, invitations } } };
 }
 
+function withBackupInterval(cluster: ShortLinkCluster): ShortLinkCluster {
+  const { backup } = cluster.spec;
+  if (backup === undefined || backup.interval !== undefined) return cluster;
+  const interval = intervalOfSchedule(backup.schedule);
+  return interval === undefined ? cluster : { ...cluster, spec: { ...cluster.spec, backup: { ...backup, interval } } };
+}
+
 /**
  * Converts a ShortLinkCluster's fields to node options, keyed by dotted name and ordered as in `nodeOptions`. Default
  * values are omitted, so that setting a field to its default does not change the nodes' configuration.
  */
 export function nodeOptionValues(cluster: ShortLinkCluster): Readonly<Record<string, NodeOptionValue>> {
   const values: Record<string, NodeOptionValue> = {};
-  const filled = withInvitations(cluster);
+  const filled = withInvitations(withBackupInterval(cluster));
   for (const [path, option] of Object.entries(nodeOptions)) {
     const value = toOptionValue(option, valueAt(filled, path));
     const fallback =
@@ -64,6 +75,11 @@ export function nodeOptionValues(cluster: ShortLinkCluster): Readonly<Record<str
     if (value !== undefined && JSON.stringify(value) !== JSON.stringify(fallback)) values[option] = value;
   }
   return values;
+}
+
+/** Returns whether a field such as `spec.backup.keep` has the value that applies if it is omitted. */
+export function isDefault(path: string, value: unknown): boolean {
+  return value === (nodeDefaults[path] ?? schemaAt(path).default);
 }
 
 function valueAt(cluster: object, path: string): unknown {

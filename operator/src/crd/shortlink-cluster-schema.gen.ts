@@ -195,7 +195,7 @@ export const shortLinkClusterSchema: Schema = {
             },
             "url": {
               "type": "string",
-              "pattern": "^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
+              "pattern": "^$|^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$|^(gs://[a-z0-9][a-z0-9._-]{1,220}|azure://[a-z0-9]{3,24}/[a-z0-9][a-z0-9-]{1,61})[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?$",
               "maxLength": 264
             },
             "endpoint": {
@@ -236,7 +236,6 @@ export const shortLinkClusterSchema: Schema = {
             },
             "interval": {
               "type": "string",
-              "default": "24h",
               "pattern": "^([0-9]+(ms|s|m|h))+$",
               "maxLength": 20
             },
@@ -2367,6 +2366,15 @@ export const shortLinkClusterSchema: Schema = {
         "readyReplicas": {
           "type": "integer",
           "format": "int32"
+        },
+        "cutOffPods": {
+          "type": "array",
+          "maxItems": 64,
+          "items": {
+            "type": "string",
+            "maxLength": 63
+          },
+          "x-kubernetes-list-type": "atomic"
         },
         "readyPods": {
           "type": "string",

@@ -157,8 +157,8 @@ export interface ShortLinkClusterSpec {
    */
   readonly progressDeadline?: string;
   /**
-   * If true, the operator updates the status but makes no other changes. The cluster continues to serve requests and
-   * recover from failures.
+   * If true, the operator only updates the status, and routes traffic to the pods that have a quorum. The cluster
+   * continues to serve requests and recover from failures.
    */
   readonly paused: boolean;
   /**
@@ -257,7 +257,8 @@ export interface BackupSpec {
    */
   readonly window?: string;
   /**
-   * Bucket and prefix for backups, in the format of `objectStore.url`. If unset, no backups are made. No setting is
+   * Bucket and prefix for backups, in the format of `objectStore.url`. An empty string states that the cluster needs no
+   * backups. If it is omitted although backups were configured or made, `BackupsCurrent` is false. No setting is
    * inherited from `objectStore` if the two URLs have different schemes.
    */
   readonly url?: string;
@@ -277,8 +278,11 @@ export interface BackupSpec {
    * restores never need it.
    */
   readonly allowOtherClusters: boolean;
-  /** Interval between scheduled backups. With 0s, backups are made only on request. */
-  readonly interval: string;
+  /**
+   * Interval between scheduled backups. With 0s, backups are made only on request. Defaults to 24h, or to the longest
+   * gap in `schedule` if that is more than a day.
+   */
+  readonly interval?: string;
   /**
    * The times at which the operator starts a backup, with the syntax of a CronJob. `interval` still limits the time
    * between two backups, also while the operator is down. Ignored in a joining region.
@@ -777,9 +781,8 @@ export interface RedirectSpec {
   /** HTTP status of a redirect. Clients cache any of them for `maxAgeSeconds`. */
   readonly status: 301 | 302 | 303 | 307 | 308;
   /**
-   * If true, a pod without a quorum stays in the redirect Service while it can serve stale redirects, and leaves only
-   * the API Service. A partitioned pod then also keeps receiving visitors. Defaults to
-   * `status.defaultServeWithoutQuorum`. A change restarts the pods.
+   * If true, pods keep serving stale redirects while none of them has a quorum. A pod without a quorum leaves the
+   * Services while another pod has one. Defaults to `status.defaultServeWithoutQuorum`. A change restarts the pods.
    */
   readonly serveWithoutQuorum?: boolean;
   /**
@@ -1360,6 +1363,8 @@ export interface ShortLinkClusterStatus {
   readonly replicas?: number;
   /** Number of ready pods. */
   readonly readyReplicas?: number;
+  /** The pods that Kubernetes reports as ready, but that have no quorum. They get traffic only while no pod has one. */
+  readonly cutOffPods?: readonly string[];
   /** Number of ready and desired pods, such as `2/3`. */
   readonly readyPods?: string;
   /** The health states that the nodes report, most severe first, such as `ClicksHeld`. Absent if there are none. */

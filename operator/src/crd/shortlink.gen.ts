@@ -5,13 +5,15 @@ import type { KubeObject } from '../ports/kube-api.ts';
 
 /** A short link that the operator maintains in a ShortLinkCluster. */
 export interface ShortLink extends KubeObject {
-  /** The desired state of the link. The nodes reject other changes to these fields. */
+  /**
+   * The desired state of the link. The nodes reject other changes to the fields that are cleared if they are omitted.
+   */
   readonly spec: ShortLinkSpec;
   /** The state of the link, as last observed by the operator. */
   readonly status?: ShortLinkStatus;
 }
 
-/** The desired state of the link. The nodes reject other changes to these fields. */
+/** The desired state of the link. The nodes reject other changes to the fields that are cleared if they are omitted. */
 export interface ShortLinkSpec {
   /**
    * The ShortLinkCluster that stores the link. A change moves the resource, and the link keeps working in the previous
@@ -42,6 +44,16 @@ export interface ShortLinkSpec {
   readonly rules?: readonly RulesItemSpec[];
   /** The HTTP status of the redirect. It cannot be combined with rules, forwardPath or a template. */
   readonly redirectStatus?: 301 | 302 | 303 | 307 | 308;
+  /** The title of the card that chat and social apps show. If omitted, the link keeps its value. */
+  readonly cardTitle?: string;
+  /** The description on that card. If omitted, the link keeps its value. */
+  readonly cardDescription?: string;
+  /** The URL of the image on that card. If omitted, the link keeps its value. */
+  readonly cardImageUrl?: string;
+  /** Your own ID for the link, which its click events include. If omitted, the link keeps its value. */
+  readonly externalId?: string;
+  /** Whether clicks cause `link.clicked` events. If omitted, the link keeps its value. */
+  readonly reportClicks?: boolean;
   /**
    * What happens to the link when this resource is deleted. Disable keeps the code for a resource with the same name.
    * Retain leaves the link unchanged. Delete deletes the link, whose code cannot be reused by default.

@@ -62,7 +62,7 @@ export function desiredObjects(cluster: ClusterInput, facts: Facts): DesiredObje
         : []),
       { resource: resources.configMap, object: configMap(cluster, facts) },
       { resource: resources.service, object: nodesService(cluster) },
-      { resource: resources.service, object: redirectService(cluster) },
+      { resource: resources.service, object: redirectService(cluster, facts) },
       { resource: resources.service, object: apiService(cluster, facts) },
       ...optional.flatMap(({ resource, object }) => (object === undefined ? [] : [{ resource, object }])),
       { resource: resources.statefulSet, object: statefulSet(cluster, facts) },

@@ -6,8 +6,8 @@ type Identity = Pick<ClusterInput, 'name' | 'namespace'>;
 
 export const clusterLabel = 'shortlink.dev/cluster';
 export const componentLabel = 'app.kubernetes.io/component';
-/** A pod label that the operator sets to `false` while the pod is ready only for stale redirects. */
-export const servesApiLabel = 'shortlink.dev/serves-api';
+/** The pod label that the redirect and API Services select. It is `false` while only other pods have a quorum. */
+export const routedLabel = 'shortlink.dev/serves-api';
 
 /** A pod annotation that tells the node which of its settings the spec declares. See `node.declaredFile`. */
 export const declaredSettingsAnnotation = 'shortlink.dev/declared-settings';
@@ -147,3 +147,6 @@ export function objectLabels(name: string): Readonly<Record<string, string>> {
     'app.kubernetes.io/managed-by': 'shortlink-operator',
   };
 }
+
+/** The container of the cluster chart's test pod. */
+export const testContainer = 'check';

@@ -16,7 +16,7 @@ import {
   ports,
   rebuildContainer,
   selector,
-  servesApiLabel,
+  routedLabel,
   staleReadinessPath,
 } from './names.ts';
 import { optionVariables, variablesOf } from './node-options.ts';
@@ -76,7 +76,7 @@ export function podTemplate(cluster: ClusterInput, facts: Pick<Facts, 'formed'>)
   const restoreArguments = facts.formed ? undefined : rebuildArguments(cluster);
   return {
     metadata: {
-      labels: { ...inherited.labels, ...overlay?.labels, ...objectLabels(cluster.name), [servesApiLabel]: 'true' },
+      labels: { ...inherited.labels, ...overlay?.labels, ...objectLabels(cluster.name), [routedLabel]: 'true' },
       annotations: {
         ...keptByArgoCd,
         ...inherited.annotations,
@@ -273,8 +273,14 @@ function rebuildSpec(cluster: ClusterInput, args: readonly string[]): Fields {
         imagePullPolicy: pod.imagePullPolicy,
         command: ['shortlink'],
         args,
-        // The UID makes a rejection permanent for this resource.
-        env: [podNameVariable, { name: 'RESTORE_RESOURCE_UID', value: cluster.uid }, ...optionVariables(pod)],
+        env: [
+          podNameVariable,
+          // The UID makes a rejection permanent for this resource.
+          { name: 'RESTORE_RESOURCE_UID', value: cluster.uid },
+          // Kubernetes copies this file into the pod's status, from which the operator publishes an event.
+          { name: 'RESTORE_RESULT_FILE', value: '/dev/termination-log' },
+          ...optionVariables(pod),
+        ],
         resources: withDefaultRequests(pod.resources),
         securityContext: restricted,
         volumeMounts: mounted(cluster).mounts,

@@ -4,7 +4,7 @@ import type { KubeObject } from '../ports/kube-api.ts';
 import { enabledRespPorts } from './api-tls.ts';
 import type { ClusterInput, Facts, Fields, ServiceInput } from './cluster-input.ts';
 import { head } from './metadata.ts';
-import { livePort, objectNames, ports, selector, servesApiLabel, tlsPorts } from './names.ts';
+import { livePort, objectNames, ports, selector, routedLabel, tlsPorts } from './names.ts';
 import { resources } from './resources.ts';
 
 export interface Service extends KubeObject {
@@ -32,11 +32,11 @@ export function nodesService(cluster: ClusterInput): Service {
 }
 
 /** The Service for visitors who follow links. */
-export function redirectService(cluster: ClusterInput): Service {
+export function redirectService(cluster: ClusterInput, facts: Pick<Facts, 'hasUnlabelledPod'> = {}): Service {
   const { redirectService: name } = objectNames(cluster.name);
   const { redirect } = cluster.services;
   const offloaded = redirect.tlsOffload === true ? [{ ...servicePort('offloaded', 443), targetPort: 'redirect' }] : [];
-  return clientService(cluster, name, redirect, [servicePort('redirect', 80), ...offloaded]);
+  return routed(clientService(cluster, name, redirect, [servicePort('redirect', 80), ...offloaded]), cluster, facts);
 }
 
 /**
@@ -95,8 +95,13 @@ export function apiService(
     cluster.services.api,
     isTlsFirst ? [...secure, ...plain] : [...plain, ...secure],
   );
+  return routed(service, cluster, facts);
+}
+
+/** Limits a Service to the pods that `planRouting` admits, once every pod has the label. */
+function routed(service: Service, cluster: ClusterInput, facts: Pick<Facts, 'hasUnlabelledPod'>): Service {
   if (cluster.pod.servesWithoutQuorum !== true || facts.hasUnlabelledPod === true) return service;
-  return { ...service, spec: { ...service.spec, selector: { ...selector(cluster.name), [servesApiLabel]: 'true' } } };
+  return { ...service, spec: { ...service.spec, selector: { ...selector(cluster.name), [routedLabel]: 'true' } } };
 }
 
 function clientService(

@@ -65,6 +65,12 @@ export interface Intent {
   readonly joins?: boolean | undefined;
   /** Whether all nodes of the region are to be removed from the cluster. */
   readonly leaves?: boolean | undefined;
+  /** Whether pods stay ready without a quorum, so that the Services must select those that have one. */
+  readonly servesWithoutQuorum?: boolean | undefined;
+  /** The names in `spec.domains`. */
+  readonly domains?: readonly string[] | undefined;
+  /** When `spec.backup.schedule` is next due; undefined without a schedule. */
+  readonly backupDueMs?: number | undefined;
   readonly isPaused: boolean;
   readonly isSuspended: boolean;
   /**

@@ -16,6 +16,7 @@ import { awaitPods, planPodCount } from './pod-count.ts';
 import { planPreviousTemplate } from './previous-template.ts';
 import { planLeave, planRegions } from './regions.ts';
 import { replacesBrokenPodNext, outdatedPods, planHoldReleases, planRollingUpdate } from './rolling-update.ts';
+import { planRouting, planUpkeep } from './routines.ts';
 import {
   isLeaving,
   planLeftoverVolumes,
@@ -85,7 +86,7 @@ const needsPodPrerequisites: ReadonlySet<Action['kind']> = new Set<Action['kind'
   'removeNode',
 ]);
 
-const emptyPlan: Omit<Plan, 'waitingFor'> = {
+const emptyPlan: Omit<Plan, 'waitingFor' | 'routines'> = {
   steps: [],
   fallbacks: [],
   progress: undefined,
@@ -102,7 +103,9 @@ const emptyPlan: Omit<Plan, 'waitingFor'> = {
  * executes only the first step and then observes again, so that no step relies on stale state.
  */
 export function makePlan(observed: Observed, intent: Intent): Plan {
-  if (intent.isPaused) return { ...emptyPlan, waitingFor: 'spec.paused to be false' };
+  const routing = planRouting(observed, intent);
+  // A pause must not send visitors to a pod that is cut off, so it stops everything but the routing.
+  if (intent.isPaused) return { ...emptyPlan, routines: routing, waitingFor: 'spec.paused to be false' };
   const planners = nonDisruptive.filter(([, plan]) => intent.leaves !== true || whileLeaving.has(plan));
   const parts = planners.map(([progress, plan]) => ({
     progress,
@@ -120,6 +123,7 @@ export function makePlan(observed: Observed, intent: Intent): Plan {
   return {
     steps,
     fallbacks,
+    routines: [...routing, ...planUpkeep(observed, intent)],
     // Minor object updates are reported as part of the larger operation that they accompany.
     progress: busy.find((one) => one !== 'Updating') ?? busy[0],
     unfinished: [...new Set([...busy, ...laterWork(observed, intent)])],

@@ -22,6 +22,8 @@ export interface StatefulSetState extends ObjectVersion {
   /** The template's record of declared labels and annotations, if any. */
   readonly claimDeclaration?: string | undefined;
   readonly createdMs: number;
+  /** When the operator last made the controller retry the pods that were rejected. */
+  readonly retriedAtMs?: number | undefined;
 }
 
 /**
@@ -48,6 +50,10 @@ export interface PodState extends ObjectVersion {
   readonly isProbeReady?: boolean | undefined;
   /** Whether the pod's readiness probe passes while it serves only stale redirects. */
   readonly servesWithoutQuorum?: boolean | undefined;
+  /** When the operator first saw that the pod has no quorum although Kubernetes reports it as ready. */
+  readonly cutOffSinceMs?: number | undefined;
+  /** Whether the pod's label admits it to the redirect and API Services; undefined if it has no such label. */
+  readonly isRouted?: boolean | undefined;
   /** The Secret from which the pod's node reads its admin token. */
   readonly tokenSecret?: string | undefined;
   /** The Secret from which it reads its certificate. */
@@ -71,6 +77,8 @@ export interface PodState extends ObjectVersion {
   readonly isStopped: boolean;
   /** Whether the init container that restores the volume is running. */
   readonly isRestoring?: boolean | undefined;
+  /** The summary that the init container left if it restored the volume. */
+  readonly restoreResult?: string | undefined;
   /** Whether the init container that restores the volume has exited with an error, and has not succeeded since. */
   readonly hasFailedRestore?: boolean | undefined;
   /** Whether an image name is invalid, or an image is missing and may not be pulled. */
@@ -314,6 +322,10 @@ export interface Observed {
   readonly pods: readonly PodState[];
   /** The API server's reasons for refusing to create the missing pods, by pod name. */
   readonly rejectedPods?: ReadonlyMap<string, string> | undefined;
+  /** The pod of `helm test`, until it starts. */
+  readonly pendingTest?:
+    | { readonly name: string; readonly uid: string; readonly image: string | undefined }
+    | undefined;
   readonly claims: readonly ClaimState[];
   /** The default storage class; undefined if there is none or the operator may not read storage classes. */
   readonly defaultStorageClass?: string | undefined;

@@ -61,6 +61,15 @@ export interface Step {
   readonly isRoutine?: boolean;
 }
 
+/** A write that the operator makes on every pass for as long as the plan has it, whatever the first step is. */
+export type Routine =
+  | { readonly kind: 'routePod'; readonly pod: string; readonly version: ObjectVersion; readonly isRouted: boolean }
+  | { readonly kind: 'retryPods'; readonly uid: string; readonly atMs: number }
+  | { readonly kind: 'setTestImage'; readonly pod: string; readonly uid: string; readonly image: string }
+  /** Only the nodes can normalize and compare domains, so the plan has just their names. */
+  | { readonly kind: 'syncDomains'; readonly domains: readonly string[] }
+  | { readonly kind: 'startBackup'; readonly dueMs: number };
+
 /** The result of one planner. */
 export interface PlanPart {
   /** The steps in order. Each depends on the ones before it. */
@@ -79,6 +88,7 @@ export interface Plan {
   readonly steps: readonly Step[];
   /** Steps that are independent of the first step. If the first step fails, one of these may run instead. */
   readonly fallbacks: readonly Step[];
+  readonly routines: readonly Routine[];
   /** The operation in progress, such as `Scaling` or `Upgrading`; undefined if there is none. */
   readonly progress: Progress | undefined;
   /** All remaining operations, including those queued behind another. */

@@ -14,6 +14,12 @@ export interface LinkFields {
   readonly urlTemplate: string;
   readonly rules: readonly RedirectRule[];
   readonly redirectStatus: number;
+  // A resource that omits one of the following fields leaves it as it is.
+  readonly cardTitle?: string;
+  readonly cardDescription?: string;
+  readonly cardImageUrl?: string;
+  readonly externalId?: string;
+  readonly reportClicks?: boolean;
 }
 
 export interface StoredLink extends LinkFields {
@@ -37,6 +43,8 @@ export interface LinkApi {
   get(code: string, signal: AbortSignal): Promise<StoredLink | undefined>;
   /** Nodes cannot create a disabled link, so the result is pending if `fields.disabled` is set. */
   create(code: string, creatorId: string, fields: LinkFields, signal: AbortSignal): Promise<StoredLink>;
+  /** Brings back the owner's link if a restore of the cluster moved it to the trash. Returns undefined otherwise. */
+  recover(code: string, creatorId: string, signal: AbortSignal): Promise<StoredLink | undefined>;
   /** Changes the link, unless it has changed since it was read. */
   update(link: StoredLink, changes: Partial<LinkFields>, signal: AbortSignal): Promise<StoredLink>;
   /** Deletes the link, unless it has changed since it was read. */

@@ -28,6 +28,7 @@ import { observe } from './observe/observe.ts';
 import { findQuorumLoss, newestMap } from './observe/quorum-loss.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { Warnings } from './observe/warnings.ts';
+import { nextBackupMs } from './schedules/backup-schedule.ts';
 import { unsupportedRelease } from './unsupported-release.ts';
 import { dueUpload } from './uploads/uploads.ts';
 import type { DueUpload } from './uploads/uploads.ts';
@@ -54,6 +55,8 @@ export interface AssessmentInput {
    */
   readonly defaultImage: string;
   readonly nowMs: number;
+  /** When the pods that were cut off in the previous assessment were first seen so, by UID. */
+  readonly cutOffSinceMs?: ReadonlyMap<string, number> | undefined;
 }
 
 /** A cluster's observed state, its desired state, and the plan to get from one to the other. */
@@ -85,6 +88,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     view,
     warnings,
     zoneLabel: spec.scheduling.zoneLabel,
+    cutOffSinceMs: input.cutOffSinceMs,
     nowMs,
   });
   const evictions = formed ? evictionPolicy(found, { name: metadata.name, replicas: replicasOf(cluster) }) : undefined;
@@ -134,6 +138,7 @@ export function assess(cluster: ShortLinkCluster, input: AssessmentInput): Asses
     keptClass: keptClass(found),
     claimDeclaration: claimMetadata(wanted.input).annotations?.[declaredAnnotation],
     uploadReason: due?.because,
+    backupDueMs: nextBackupMs(cluster, nowMs, false),
     tls: input.secrets.tls,
   };
   const records = { objectStore, apiURL, ...(record !== undefined && { workingTemplate: record }) };

@@ -8,7 +8,7 @@ import type { ClusterInput, Facts } from '../desired/cluster-input.ts';
 import { adminTokenSecret, settledInitialReplicas } from '../desired/configuration.ts';
 import { desiredObjects } from '../desired/desired-objects.ts';
 import type { DesiredObject } from '../desired/desired-objects.ts';
-import { objectNames, podHashAnnotation, servesApiLabel } from '../desired/names.ts';
+import { objectNames, podHashAnnotation, routedLabel } from '../desired/names.ts';
 import { initialNodeCount } from '../desired/node-options.ts';
 import { podHash } from '../desired/pod-hash.ts';
 import { rolloutConfigKey } from '../desired/pod-volumes.ts';
@@ -81,7 +81,7 @@ export function desiredState({
     frozenConfig: unsupported && config?.data?.['node.yaml'],
     retainedConfigs: retainedConfigs(config, cached.pods, templateHash),
     externalApiPorts: externalPorts(api),
-    hasUnlabelledPod: cached.pods.some(({ metadata }) => metadata.labels?.[servesApiLabel] === undefined),
+    hasUnlabelledPod: cached.pods.some(({ metadata }) => metadata.labels?.[routedLabel] === undefined),
     servesPodMonitors: caches.absence(resources.podMonitor) === undefined,
     claimTemplate: claimTemplateOf(set),
   };

@@ -3,6 +3,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { quantityBytes } from '../crd/quantity.ts';
 import { replicasOf } from '../crd/replicas.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
+import { servesWithoutQuorum } from '../desired/cluster-input-of.ts';
 import type { Intent } from '../plan/intent.ts';
 
 /** Converts a cluster's spec into the planner's `Intent`. */
@@ -21,6 +22,7 @@ export function intentOf(
     | 'keptClass'
     | 'releaseRejection'
     | 'uploadReason'
+    | 'backupDueMs'
     | 'tls'
   >,
 ): Intent {
@@ -42,6 +44,8 @@ export function intentOf(
     regions: spec.regions,
     joins: spec.region?.join !== undefined,
     leaves: spec.region?.leave,
+    servesWithoutQuorum: servesWithoutQuorum(cluster),
+    domains: spec.domains?.map(({ name }) => name),
     isPaused: spec.paused,
     isSuspended: spec.suspend,
     fencedPods: spec.fencedNodes,

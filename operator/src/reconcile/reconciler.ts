@@ -8,6 +8,7 @@ import { shortLinkClusterSchema } from '../crd/shortlink-cluster-schema.gen.ts';
 import type { ShortLinkCluster, ShortLinkClusterStatus } from '../crd/shortlink-cluster.gen.ts';
 import { resources } from '../desired/resources.ts';
 import { ordinalOf } from '../plan/nodes-of-pods.ts';
+import type { Observed } from '../plan/observed.ts';
 import type { Plan, Step } from '../plan/step.ts';
 import type { ClusterApi } from '../ports/cluster-api.ts';
 import { ClusterError } from '../ports/cluster-api.ts';
@@ -18,7 +19,6 @@ import type { ReconcileResult } from '../runtime/controller/controller.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
 import type { Expectations } from '../runtime/writes/expectations.ts';
 import type { Actor, ActionContext } from './actor.ts';
-import type { ApiPods } from './api-pods.ts';
 import { assess } from './assess.ts';
 import { certificatesState, forgetUnusable, readSecrets } from './certificates/read-secrets.ts';
 import type { SecretsRead } from './certificates/read-secrets.ts';
@@ -34,10 +34,10 @@ import { queryDetails, queryUploads } from './observe/query-details.ts';
 import { viewCluster } from './observe/view-cluster.ts';
 import type { ClusterView } from './observe/view-cluster.ts';
 import type { WarningReader } from './observe/warnings.ts';
-import type { PodRetries } from './pod-retries.ts';
 import { withDefaults } from './recorded-defaults.ts';
 import type { ImageDefaults } from './recorded-defaults.ts';
-import { runBackupSchedule } from './schedules/backup-schedule.ts';
+import type { RoutineWriter } from './routine-writer.ts';
+import { nextBackupMs, startBackup } from './schedules/backup-schedule.ts';
 import { newBackupEvents } from './status/backup-status.ts';
 import { conditionsAfterFailure } from './status/conditions.ts';
 import type { ClusterEvent } from './status/event-table.ts';
@@ -45,10 +45,10 @@ import { actionText, stepText } from './status/event-text.ts';
 import { newFailureEvents } from './status/failure-events.ts';
 import { newHealthEvents } from './status/health-status.ts';
 import { newReshardingEvents } from './status/resharding-status.ts';
+import { newRestoreEvents } from './status/restore-event.ts';
 import { statusOf } from './status/status.ts';
 import { summaryOf } from './status/summary.ts';
 import { syncDomains } from './sync-domains.ts';
-import { setTestImage } from './test-pod.ts';
 import { uploadStatus } from './uploads/uploads.ts';
 
 const statusSchema = shortLinkClusterSchema.properties?.['status'] ?? {};
@@ -69,8 +69,7 @@ export interface ReconcilerOptions extends ImageDefaults {
   readonly caches: Caches;
   readonly cachedReads: CachedReads;
   readonly warnings: WarningReader;
-  readonly podRetries: PodRetries;
-  readonly apiPods: ApiPods;
+  readonly routineWriter: RoutineWriter;
   readonly pki: Pki;
   readonly actor: Actor;
   readonly applier: Applier;
@@ -98,7 +97,7 @@ interface StepResult {
 
 /**
  * Reconciles one cluster. Each pass reads the cached objects and Secrets, queries the nodes, computes a plan, executes
- * its first step and writes the status. The cluster is then requeued, so the next step is always planned from fresh
+ * its routines and its first step, and writes the status. The cluster is then requeued, so the next step is always planned from fresh
  * observations and the operator can be stopped at any point.
  */
 export class Reconciler {
@@ -106,6 +105,8 @@ export class Reconciler {
   readonly #secrets: SecretStates;
   /** The newest cluster map epoch seen so far, by cluster ID. */
   readonly #mapEpochs = new Map<string, number>();
+  /** By reconciliation key, when each pod that is cut off was first seen so. */
+  readonly #cutOffSinceMs = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
@@ -123,6 +124,7 @@ export class Reconciler {
     const stored = caches.get(clusters, { namespace, name });
     if (stored === undefined || stored.metadata.deletionTimestamp !== undefined) {
       expectations.forget(key);
+      this.#cutOffSinceMs.delete(key);
       return {};
     }
     try {
@@ -152,11 +154,15 @@ export class Reconciler {
     const warnings = await this.#options.warnings.read(cached, signal);
     const uploaded = abandonsStore(cluster) ? await queryUploads(clusterApi, view.address, signal) : undefined;
     const seen = { caches, cached, secrets, certificates, view, warnings, uploads: uploaded };
-    const input = { ...seen, applier, random, defaultImage, nowMs };
+    const key = keyText(keyOfObject(cluster));
+    const input = { ...seen, applier, random, defaultImage, nowMs, cutOffSinceMs: this.#cutOffSinceMs.get(key) };
     const { image, wanted, patches, observed, plan, due, records } = assess(cluster, input);
+    this.#cutOffSinceMs.set(key, cutOffTimes(observed));
+    // The routing comes first, because the step may delete the only pod that the Services select so far.
+    await this.#options.routineWriter.writeAll(cluster, plan.routines, signal);
     const { tls } = secrets;
     const context: ActionContext = {
-      key: keyText(keyOfObject(cluster)),
+      key,
       cluster,
       wanted,
       patches,
@@ -165,17 +171,12 @@ export class Reconciler {
       control: plan.steps.length === 0 ? undefined : await this.#takeControl(cluster, clusterApi, view, signal),
     };
     const done = await this.#executeFirst(cluster, plan, context, signal);
-    await this.#options.apiPods.update(cluster, cached.pods, observed, signal);
-    if (!cluster.spec.paused) {
-      await this.#options.podRetries.after(cached.statefulSet, observed.rejectedPods, signal);
-      await setTestImage(applier, { key: context.key, pod: cached.testPod, nodes: cached.pods }, signal);
-    }
+    const asked = { plan, address: view.address };
     const [{ uploads, backups, listing }, domains] = await Promise.all([
       queryDetails(cluster, clusterApi, view.address, signal),
-      syncDomains(cluster, { clusterApi, publish: this.#options.publishClusterEvent }, view, signal),
+      syncDomains(cluster, { clusterApi, publish: this.#options.publishClusterEvent }, asked, signal),
     ]);
-    const reported = { address: view.address, report: backups, nowMs };
-    const nextBackupMs = await runBackupSchedule(cluster, clusterApi, reported, signal);
+    const hasStartedBackup = await startBackup(clusterApi, { ...asked, report: backups }, signal);
     const requested = done.step?.action.kind === 'upload' ? due : undefined;
     const status = statusOf({
       cluster,
@@ -189,7 +190,7 @@ export class Reconciler {
       upload: uploadStatus(cluster, { requested, shards: uploads, nowMs }),
       uploads,
       backups,
-      nextBackupMs,
+      nextBackupMs: nextBackupMs(cluster, nowMs, hasStartedBackup),
       listing,
       domains,
       podMonitorProblem: caches.absence(resources.podMonitor),
@@ -197,6 +198,7 @@ export class Reconciler {
     await this.#writeStatus(cluster, status, signal);
     this.#publishAll(newReshardingEvents(cluster, listing), newBackupEvents(cluster, backups));
     this.#publishAll(newFailureEvents(cluster, status), newHealthEvents(cluster, observed));
+    this.#publishAll(newRestoreEvents(cluster, status, observed));
     if (done.cause !== undefined) throw done.cause;
     if (plan.steps.length > 0) return { requeueAfterMs: afterStepMs };
     return { requeueAfterMs: plan.waitingFor === undefined ? steadyMs : whileWaitingMs };
@@ -318,6 +320,10 @@ export class Reconciler {
     const observed = cached !== undefined && cached.metadata.uid === metadata.uid ? cached : cluster;
     await applier.applyStatus(keyText(key), clusters, { object, observed }, signal);
   }
+}
+
+function cutOffTimes({ pods }: Observed): ReadonlyMap<string, number> {
+  return new Map(pods.flatMap(({ uid, cutOffSinceMs }) => (cutOffSinceMs === undefined ? [] : [[uid, cutOffSinceMs]])));
 }
 
 /**

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes a cluster's managed domains match `spec.domains`. This is not a step of the plan, because only the nodes can
-// normalize and compare domains, and because a rejected domain must not delay the repair of a cluster.
+// Makes a cluster's managed domains match `spec.domains`, if the plan has that routine.
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
+import type { Plan } from '../plan/step.ts';
 import { ClusterError } from '../ports/cluster-api.ts';
 import type { ClusterApi } from '../ports/cluster-api.ts';
 import { KubeError } from '../ports/kube-api.ts';
-import type { ClusterView } from './observe/view-cluster.ts';
 import type { ClusterEvent } from './status/event-table.ts';
 import { verdict } from './status/verdict.ts';
 import type { Verdict } from './status/verdict.ts';
@@ -15,6 +14,12 @@ interface Ports {
   readonly publish: (event: ClusterEvent) => void;
 }
 
+interface Seen {
+  readonly plan: Plan;
+  /** Undefined while no node responds. */
+  readonly address: string | undefined;
+}
+
 /** The API server rejects the whole status if the message of a condition exceeds 32,768 characters. */
 const maxReported = 10;
 
@@ -22,24 +27,22 @@ const maxReported = 10;
 export async function syncDomains(
   cluster: ShortLinkCluster,
   ports: Ports,
-  view: ClusterView,
+  seen: Seen,
   signal: AbortSignal,
 ): Promise<Verdict | undefined> {
-  // Domains belong to the whole cluster, so only the first region manages them.
-  if (cluster.spec.region?.join !== undefined) return undefined;
-  // The call is needed even without declared domains, so that removed and restored ones become unmanaged.
-  const result = await attempt(cluster, ports, view, signal);
-  return (cluster.spec.domains ?? []).length === 0 ? undefined : result;
+  const { domains = [], region } = cluster.spec;
+  const result = await attempt(cluster, ports, seen, signal);
+  return domains.length === 0 || region?.join !== undefined ? undefined : result;
 }
 
 async function attempt(
   cluster: ShortLinkCluster,
   { clusterApi, publish }: Ports,
-  { address }: ClusterView,
+  { plan, address }: Seen,
   signal: AbortSignal,
 ): Promise<Verdict> {
-  const { domains = [], paused } = cluster.spec;
-  if (paused) return pending(cluster, 'reconciliation is paused');
+  const { domains = [] } = cluster.spec;
+  if (!plan.routines.some(({ kind }) => kind === 'syncDomains')) return pending(cluster, 'reconciliation is paused');
   if (address === undefined) return pending(cluster, 'no node reports the cluster state');
   try {
     const { rejected, warnings, creatorWarnings = [] } = await clusterApi.syncDomains(address, domains, signal);

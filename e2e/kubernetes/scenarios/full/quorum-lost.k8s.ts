@@ -12,7 +12,7 @@ const url = 'https://example.com/';
 const watchedMs = 20_000;
 
 scenario(
-  'if two of three volumes are lost, the survivor leaves only the API Service, and the status reports which volume to keep',
+  'if two of three volumes are lost, the survivor stays in both Services, and the status reports which volume to keep',
   { limitMs: 480_000 },
   async (world) => {
     const { namespace, objects } = world;
@@ -40,7 +40,7 @@ scenario(
       const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions.ready);
       return ready.map(({ targetRef }) => targetRef.name);
     };
-    await expect.poll(async () => readyIn('links-api'), { timeout: 60_000, interval: 1000 }).toEqual([]);
+    await expect.poll(async () => readyIn('links-api'), { timeout: 60_000, interval: 1000 }).toEqual(['links-0']);
     expect(await readyIn('links-redirect')).toEqual(['links-0']);
 
     await untilDiagnosed();

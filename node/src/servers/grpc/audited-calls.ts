@@ -40,13 +40,16 @@ export function describedUnary<I extends DescMessage, O extends DescMessage>(
   };
 }
 
-/** Wraps a call of an administrative service. Reads, and callers that are not authenticated, are not recorded. */
+/**
+ * Wraps a call of an administrative service. Reads, and callers that are not authenticated, are not recorded. Nor is
+ * `RecoverLink`, which the operator repeats every minute, and whose success is recorded as an event of the link.
+ */
 export function auditedCall(
   { events, authenticator }: { readonly events: EventService; readonly authenticator: Authenticator },
   path: string,
   call: ServerInterceptingCallInterface,
 ): ServerInterceptingCallInterface {
-  if (events.keepMs === 0 || /\/(?:Get|List)\w*$/.test(path)) return call;
+  if (events.keepMs === 0 || /\/(?:Get|List|RecoverLink)\w*$/.test(path)) return call;
   let received: Metadata | undefined;
   const record = (outcome: string): void => {
     const principal = received && authenticator.principalOf(credentialsOfCall(received, call));

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { create } from '@bufbuild/protobuf';
-import { LinkAdminService, PurgeLinkResponseSchema } from '@shortlink/proto/links.ts';
+import { LinkAdminService, PurgeLinkResponseSchema, RecoverLinkResponseSchema } from '@shortlink/proto/links.ts';
 import type { LinksService } from '../../services/links/links.ts';
 import type { GrpcContext } from './call-context.ts';
+import { linkMessage } from './link-message.ts';
 import type { RawHandlers } from './raw-service.ts';
 import { unary } from './unary.ts';
 import { timestampOf } from './values.ts';
@@ -17,6 +18,10 @@ export function linkAdminHandlers(context: GrpcContext, links: LinksService): Ra
         ...(backupsUntilMs === undefined ? {} : { backupsUntil: timestampOf(backupsUntilMs) }),
         otherCopies: [...otherCopies],
       });
+    }),
+    recoverLink: unary(context, LinkAdminService.method.recoverLink, async ({ code, creatorId }, deadlineMs, actor) => {
+      const link = await links.recover(code, { deadlineMs, actor, ifCreator: creatorId });
+      return create(RecoverLinkResponseSchema, { link: linkMessage(link, context.shortUrls) });
     }),
   };
 }

@@ -107,6 +107,9 @@ type Decision = Outcome | typeof pending;
 
 const pending = { kind: 'pending' } as const;
 const unavailable: Outcome = { kind: 'unavailable' };
+const notReady: Outcome = { kind: 'readiness', status: 503 };
+/** With this header, a proxy that has no health checks of its own avoids a node without a quorum. */
+const ifReadyHeader = /\r\nshortlink-if-ready:/i;
 
 export function decideVisit(visit: Visit): Decision {
   const { domain, form, isPrefetch } = visit.request;
@@ -149,7 +152,9 @@ export function decideVisit(visit: Visit): Decision {
 }
 
 function readiness({ request: { path, form, head }, settings }: Visit): Outcome | undefined {
-  if (path !== readyPath || settings.readiness === undefined || form !== undefined) return undefined;
+  if (settings.readiness === undefined) return undefined;
+  if (path !== readyPath || form !== undefined)
+    return !settings.readiness.isReady && ifReadyHeader.test(textOf(head)) ? notReady : undefined;
   const [, query = ''] = /^[^ ]+ [^ ?]+\?([^ ]*)/.exec(textOf(head)) ?? [];
   return { kind: 'readiness', status: settings.readiness.status(query) };
 }

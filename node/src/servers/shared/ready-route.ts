@@ -25,6 +25,10 @@ export class SharedReadiness {
     Atomics.store(this.memory, 0, states.indexOf(state));
   }
 
+  get isReady(): boolean {
+    return states[Atomics.load(this.memory, 0)] === 'ready';
+  }
+
   /** Returns the status of a health check with this query string. */
   status(query: string): 200 | 503 {
     const state = states[Atomics.load(this.memory, 0)];

@@ -40,7 +40,7 @@ import { purgeMatching } from './purge-matching.ts';
 import type { PurgedLinks } from './purge-matching.ts';
 import type { PurgeQuery } from './purge-selection.ts';
 import type { PurgeDependencies, PurgeOptions } from './purge-steps.ts';
-import { linkHistory, restoreLink } from './retention/link-history.ts';
+import { linkHistory, recoverLink, restoreLink } from './retention/link-history.ts';
 import type { HistoryEntry, RestoreOptions } from './retention/link-history.ts';
 import { purgeLink, remainingCopies } from './retention/purge-link.ts';
 import type { Purged } from './retention/purge-link.ts';
@@ -99,6 +99,8 @@ export interface LinksService {
   /** Returns the versions of a live, deleted or expired link, newest first. */
   history(code: string, options: QueryOptions & OwnerRestriction): Promise<readonly HistoryEntry[]>;
   restore(code: string, options: RestoreOptions): Promise<Link>;
+  /** Restores the link only if a restore of the cluster moved it to the trash. */
+  recover(code: string, options: MutationOptions & { readonly ifCreator: string }): Promise<Link>;
   transfer(code: string, creatorId: string, options: TransferOptions): Promise<Link>;
   /** Blocks or unblocks a live, deleted or expired link of any creator. Returns warnings. */
   setBlocked(code: string, blocked: boolean, options: MutationOptions): Promise<readonly string[]>;
@@ -172,6 +174,7 @@ export function newLinksService(
     },
     list: (query, options) => listAcrossShards(dependencies, query, options),
     history: async (code, options) => linkHistory(dependencies, knownCode(code), options),
+    recover: async (code, options) => recoverLink(context, knownCode(code), options),
     restore: async (code, options) => {
       const link = await restoreLink(context, knownCode(code), options);
       return withChangeWarnings(context, link, link, options);

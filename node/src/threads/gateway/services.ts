@@ -15,11 +15,12 @@ import type { Config } from '../../config/options.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { RemoteEngine } from '../../engine/client/remote-engine.ts';
 import { remoteSearch } from '../../engine/client/remote-search.ts';
-import type { Backups } from '../../ports/backups.ts';
+import type { BackupRecord, Backups } from '../../ports/backups.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import type { Shards } from '../../ports/shards.ts';
 import { EventService } from '../../services/admin/audit-log/events.ts';
 import { FailedSignIns } from '../../services/admin/audit-log/failed-sign-ins.ts';
+import { newBackupRecord } from '../../services/admin/cluster/backup-record.ts';
 import { newChunkService } from '../../services/admin/cluster/chunks.ts';
 import type { ChunkService } from '../../services/admin/cluster/chunks.ts';
 import { newRecentProblems } from '../../services/admin/cluster/cluster-health.ts';
@@ -135,6 +136,7 @@ export interface Services extends WebhookServices, Pick<ServiceDependencies, 'de
   readonly topics: Topics;
   readonly groups: ConsumerGroups;
   /** Creates and starts the monitor of consumer group lag. One per process is enough. */
+  readonly backupRecord: BackupRecord;
   readonly newLagMonitor: (listener: LagListener) => LagMonitor;
   readonly acks: Acks;
   readonly largeMessages: LargeMessages;
@@ -249,6 +251,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     streams,
     topics,
     groups,
+    backupRecord: newBackupRecord(timedDependencies),
     newLagMonitor: (listener) => new LagMonitor({ ...timedDependencies, ...listener, topics, groups }),
     acks: new Acks(dependencies, streams, memorySizes(config).queueBytes / 2),
     largeMessages: newLargeMessages(partsTools, streams),

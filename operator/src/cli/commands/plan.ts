@@ -10,7 +10,7 @@ import { readClusterFile } from '../cluster/cluster-file.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { printResult } from '../output/print.ts';
 import { version } from '../output/version.ts';
-import { declaredChanges } from '../planning/declared-changes.ts';
+import { keyChanges } from '../planning/key-changes.ts';
 import { planNewCluster, planLive } from '../planning/live-plan.ts';
 import { planJson, planText } from '../planning/plan-text.ts';
 import { clusterArgument, kubeFlags, outputFlags } from '../session/flags.ts';
@@ -44,7 +44,7 @@ const filePlanCommand = command({
   },
   run: ({ flags, io }) => {
     const cluster = readClusterFile(flags.file);
-    const plan = planJson(cluster.metadata.name, planNewCluster(cluster), [], declaredChanges(undefined, cluster));
+    const plan = planJson(cluster.metadata.name, planNewCluster(cluster), []);
     printResult(io, flags.output, plan, () => planText(plan));
     return Promise.resolve();
   },
@@ -111,10 +111,10 @@ async function planOfFile(session: Session, written: ShortLinkCluster, signal: A
   if (found === undefined) {
     const fresh = { ...written, metadata: { ...written.metadata, namespace } };
     const warnings = [`${name} does not exist yet: this plan creates it`];
-    return planJson(`${namespace}/${name}`, planNewCluster(fresh), warnings, declaredChanges(undefined, fresh));
+    return planJson(`${namespace}/${name}`, planNewCluster(fresh), warnings);
   }
   const live = storedCluster(found);
   const metadata = { ...live.metadata, annotations: { ...live.metadata.annotations, ...annotations } };
   const plan = await planOfLive(session, { ...live, metadata, spec: written.spec }, signal);
-  return { ...plan, changes: declaredChanges(live, written) };
+  return { ...plan, changes: [...plan.changes, ...keyChanges(live, written)] };
 }

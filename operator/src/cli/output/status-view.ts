@@ -17,6 +17,8 @@ const byName = new Intl.Collator('en', { numeric: true });
 const badWhenTrue = ['Degraded', 'Blocked', 'Stalled'];
 const informational = ['Progressing', 'Reconciling', 'Scaling', 'Upgrading', 'StorageResizing', 'Paused', 'Suspended'];
 
+const cutOffView = { ready: false, problem: 'it is cut off from the quorum' };
+
 /** Summarizes a cluster from the status that the operator wrote and the current state of its pods. */
 export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[] | undefined) {
   const { metadata, status = {} } = cluster;
@@ -36,7 +38,7 @@ export function statusView(cluster: ShortLinkCluster, pods: readonly PodObject[]
     clusterID: status.clusterID ?? null,
     operatorEpoch: status.operatorEpoch ?? null,
     regions: status.regions ?? [],
-    nodes: nodesView(nodes, pods),
+    nodes: nodesView(nodes, pods).map((node) => (isCutOff(cluster, node.pod) ? { ...node, ...cutOffView } : node)),
     shardCount: status.shardCount ?? shards.length,
     shards,
     shardsWithoutLeader: shards.filter(({ leader }) => leader === undefined).map(({ id }) => id),
@@ -92,9 +94,17 @@ function nodesView(nodes: readonly NodesItemStatus[], pods: readonly PodObject[]
 }
 
 /** Counts the actual pods if possible, because the status may be stale. */
-function readyCount({ status }: ShortLinkCluster, pods: readonly PodObject[] | undefined): number {
-  const serving = pods?.filter((pod) => isReady(pod) && !isDown(pod.metadata.name, status?.nodes));
+function readyCount(cluster: ShortLinkCluster, pods: readonly PodObject[] | undefined): number {
+  const { status } = cluster;
+  const serving = pods
+    ?.filter(isReady)
+    .filter(({ metadata: { name } }) => !isDown(name, status?.nodes) && !isCutOff(cluster, name));
   return serving?.length ?? status?.readyReplicas ?? 0;
+}
+
+/** Kubernetes reports such a pod as ready, because it can serve stale redirects. */
+function isCutOff({ status }: ShortLinkCluster, pod: string | undefined): boolean {
+  return pod !== undefined && status?.cutOffPods?.includes(pod) === true;
 }
 
 function isReady({ metadata, status }: PodObject): boolean {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { unreachable } from '@shortlink/common/assert.ts';
 import { preconditionOf } from '../../plan/precondition.ts';
 import { actionName } from '../../plan/step.ts';
-import type { Plan } from '../../plan/step.ts';
+import type { Plan, Routine } from '../../plan/step.ts';
 import { stepText } from '../../reconcile/status/event-text.ts';
 
 /** Converts a plan to the form that `--output json` prints. */
 export function planJson(
   cluster: string,
-  { steps, progress, waitingFor, rejections, later }: Plan,
+  { steps, progress, waitingFor, rejections, later, routines }: Plan,
   warnings: readonly string[],
-  changes: readonly string[] = [],
 ) {
   return {
     cluster,
@@ -18,7 +18,7 @@ export function planJson(
     refusals: rejections,
     later: later ?? null,
     warnings,
-    changes,
+    changes: routines.flatMap((routine) => routineText(routine) ?? []),
     steps: steps.map(({ action, reason }) => ({
       step: stepText(action),
       reason,
@@ -26,6 +26,25 @@ export function planJson(
       action: { ...action, kind: actionName(action.kind) },
     })),
   };
+}
+
+/** Describes a routine in words that follow "also". Returns undefined if it has nothing to do. */
+function routineText(routine: Routine): string | undefined {
+  switch (routine.kind) {
+    case 'routePod':
+      return routine.isRouted ? `adds ${routine.pod} to the Services` : `removes ${routine.pod} from the Services`;
+    case 'retryPods':
+      return 'makes the StatefulSet retry the pods that were rejected';
+    case 'setTestImage':
+      return `gives the pod ${routine.pod} the image ${routine.image}`;
+    case 'syncDomains':
+      if (routine.domains.length === 0) return undefined;
+      return `applies the settings in spec.domains to ${routine.domains.join(', ')}, and manages no other domain`;
+    case 'startBackup':
+      return 'starts the scheduled backup';
+    default:
+      return unreachable(routine);
+  }
 }
 
 export type PlanJson = ReturnType<typeof planJson>;

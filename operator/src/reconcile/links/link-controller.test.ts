@@ -313,9 +313,70 @@ describe('ownership of a link', () => {
 
   it('does not allow a ShortLink to recreate a link that was deleted through the API', async () => {
     await apply('docs');
-    await rig.node.links.delete('docs', call);
+    await rig.node.links.delete('docs', { ...call, actor: { name: 'ann' } });
     await rig.settle(resyncMs);
     expect(rig.kubectl.ready('docs')).toMatchObject({ status: 'False', reason: 'CodeGone' });
+  });
+});
+
+describe('after a restore has moved its link to the trash', () => {
+  // Like a restore, this deletion has no actor.
+  beforeEach(async () => {
+    await apply('docs');
+    await rig.node.links.delete('docs', call);
+  });
+
+  it('a ShortLink brings the link back, with its current spec', async () => {
+    expect(await apply('docs', { title: 'Docs' })).toMatchObject({ reason: 'Synced' });
+    expect(await stored()).toMatchObject({ url, title: 'Docs', creatorId: 'k8s:web/docs' });
+  });
+
+  it.each([
+    ['blocked', async () => rig.node.links.setBlocked('docs', true, call)],
+    ['purged', async () => rig.node.links.purge('docs', call)],
+  ])('a link that was also %s stays as it is', async (_, withdraw) => {
+    await withdraw();
+    expect(await apply('docs', { title: 'Docs' })).toMatchObject({ status: 'False' });
+    await expect(stored()).rejects.toMatchObject({ kind: 'gone' });
+  });
+
+  it('another ShortLink with its code does not get the link', async () => {
+    await rig.kubectl.apply('docs', { deletionPolicy: 'Retain' });
+    rig.kubectl.delete('docs');
+    expect(await apply('other', { code: 'docs' })).toMatchObject({ reason: 'CodeGone' });
+  });
+});
+
+describe('the card, external ID and click events of a link', () => {
+  const declared = {
+    cardTitle: ' Docs ',
+    cardDescription: 'The manual',
+    cardImageUrl: 'https://Example.com/card.png',
+    externalId: 'doc-1',
+    reportClicks: true,
+  };
+
+  it('are set without drift, and cleared by empty values', async () => {
+    expect(await apply('docs', declared)).toMatchObject({ reason: 'Synced' });
+    const before = await stored();
+    expect(before).toMatchObject({ cardTitle: 'Docs', externalId: 'doc-1', reportClicks: true });
+    await rig.settle(resyncMs * 2);
+    expect(await stored()).toEqual(before);
+    await apply('docs', { ...declared, cardTitle: '', externalId: '', reportClicks: false });
+    const { cardTitle, cardDescription, externalId, reportClicks } = await stored();
+    expect([cardTitle, cardDescription, externalId, reportClicks]).toEqual([
+      undefined,
+      'The manual',
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it('keep the values that were set another way if the resource omits them', async () => {
+    await apply('docs');
+    await rig.node.links.update('docs', { cardTitle: 'Docs', reportClicks: true }, { ...call, actor: { name: 'ann' } });
+    await apply('docs', { title: 'New' });
+    expect(await stored()).toMatchObject({ title: 'New', cardTitle: 'Docs', reportClicks: true });
   });
 });
 

@@ -9,10 +9,26 @@ import type { LinkFields } from '../../ports/link-api.ts';
 
 const attributeNames = ['title', 'tags', 'notes', 'forwardQuery', 'forwardPath', 'urlTemplate', 'rules'] as const;
 
+/** Links can have these fields from elsewhere, so a resource manages each only if it has a value, even an empty one. */
+const optionalNames = ['cardTitle', 'cardDescription', 'cardImageUrl', 'externalId', 'reportClicks'] as const;
+
 export function desiredFields(spec: ShortLinkSpec): LinkFields {
   const { url, disabled = false, title = '', tags = [], notes = '', rules = [] } = spec;
   const { forwardQuery = false, forwardPath = false, urlTemplate = '', redirectStatus = 0 } = spec;
-  return { url, disabled, title, tags, notes, forwardQuery, forwardPath, urlTemplate, rules, redirectStatus };
+  const optional = Object.fromEntries(optionalNames.flatMap((name) => (name in spec ? [[name, spec[name]]] : [])));
+  return {
+    url,
+    disabled,
+    title,
+    tags,
+    notes,
+    forwardQuery,
+    forwardPath,
+    urlTemplate,
+    rules,
+    redirectStatus,
+    ...optional,
+  };
 }
 
 /** Returns the desired values of the fields that differ. */
@@ -24,7 +40,10 @@ export function changedFields(desired: LinkFields, stored: LinkFields): Partial<
 
 function normalized(fields: LinkFields): Readonly<Record<string, unknown>> {
   return {
-    ...Object.fromEntries(attributeNames.map((name) => [name, normalizeAttribute(name, fields[name])])),
+    ...Object.fromEntries(
+      [...attributeNames, ...optionalNames].map((name) => [name, normalizeAttribute(name, fields[name] ?? '')]),
+    ),
+    cardImageUrl: normalizeUrl(fields.cardImageUrl ?? ''),
     url: normalizeUrl(fields.url),
     disabled: fields.disabled,
     redirectStatus: fields.redirectStatus,

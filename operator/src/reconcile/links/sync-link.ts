@@ -82,13 +82,15 @@ async function createLink(sync: Sync, signal: AbortSignal): Promise<StoredLink |
   const code = codeOf(resource);
   await onOwned();
   try {
-    return await links.create(code, creatorOf(resource), desiredFields(resource.spec), signal);
+    // The update that follows sets the external ID, because a create would return any other link that has it.
+    const { externalId: _, ...fields } = desiredFields(resource.spec);
+    return await links.create(code, creatorOf(resource), fields, signal);
   } catch (error) {
     if (!(error instanceof LinkRejectedError)) throw error;
     if (error.kind === 'forbidden') return { reason: 'Conflict', message: error.message };
     if (error.kind !== 'conflict') throw error;
   }
-  const link = await links.get(code, signal);
+  const link = (await links.get(code, signal)) ?? (await links.recover(code, creatorOf(resource), signal));
   if (link !== undefined) return link.creatorId === creatorOf(resource) ? link : conflict(sync, link);
   return codeGone(sync, 'the code belonged to a deleted or expired link');
 }

@@ -8,7 +8,10 @@ import {
   objectStoreAnnotation,
   podHashAnnotation,
   rebuildContainer,
+  retriedAtAnnotation,
+  routedLabel,
   targetClassAnnotation,
+  testContainer,
   zoneAnnotation,
 } from '../../desired/names.ts';
 import { ordinalOf } from '../../plan/nodes-of-pods.ts';
@@ -44,6 +47,8 @@ export interface ObserveInput {
   /** Warnings from Kubernetes events. */
   readonly warnings: Warnings;
   readonly zoneLabel: string;
+  /** The `cutOffSinceMs` of the pods in the previous observation, by UID. */
+  readonly cutOffSinceMs?: ReadonlyMap<string, number> | undefined;
   readonly nowMs: number;
 }
 
@@ -54,6 +59,7 @@ export function observe({
   view,
   warnings,
   zoneLabel,
+  cutOffSinceMs,
   ...rest
 }: ObserveInput): Omit<Observed, 'outdatedObjects' | 'strayObjects'> {
   const { statefulSet, pods, claims, machines, storageClasses } = cached;
@@ -62,7 +68,10 @@ export function observe({
   return {
     ...rest,
     statefulSet: statefulSet === undefined ? undefined : statefulSetState(statefulSet),
-    pods: pods.flatMap((pod) => podState(cluster, pod, sources) ?? []),
+    pods: pods
+      .flatMap((pod) => podState(cluster, pod, sources) ?? [])
+      .map((pod) => (isCutOff(pod, view) ? { ...pod, cutOffSinceMs: cutOffSinceMs?.get(pod.uid) ?? rest.nowMs } : pod)),
+    pendingTest: pendingTest(cached.testPod),
     rejectedPods: new Map([...warnings].filter(([name]) => !exists(name))),
     claims: claims.flatMap((claim) => claimState(cluster, claim, storageClasses) ?? []),
     defaultStorageClass: defaultClassOf(storageClasses),
@@ -70,6 +79,21 @@ export function observe({
     kubeNodes: machines.map((machine) => machineState(machine, zoneLabel)),
     clusterState: view.state,
   };
+}
+
+/** A node that does not respond may only be unreachable for the operator, unless its peers have lost it too. */
+function isCutOff({ name, isProbeReady, isReady, waitsFor }: PodState, { state }: ClusterView): boolean {
+  if (isProbeReady !== true || isReady) return false;
+  const nodes = state?.nodes.filter((node) => node.name === name) ?? [];
+  return waitsFor !== undefined || (nodes.length > 0 && nodes.every(({ liveness }) => liveness !== 'alive'));
+}
+
+/** The container is looked up by name, because service meshes may inject other containers ahead of it. */
+function pendingTest(pod: PodObject | undefined): Observed['pendingTest'] {
+  const container = pod?.spec?.containers?.find(({ name }) => name === testContainer);
+  if (pod === undefined || container === undefined || pod.metadata.deletionTimestamp !== undefined) return undefined;
+  const { phase = 'Pending' } = pod.status ?? {};
+  return phase === 'Pending' ? { name: pod.metadata.name, uid: versionOf(pod).uid, image: container.image } : undefined;
 }
 
 function versionOf({ metadata }: KubeObject): { readonly uid: string; readonly resourceVersion: string } {
@@ -94,6 +118,7 @@ function statefulSetState(set: StatefulSetObject): StatefulSetState {
     claimClass: template?.spec?.storageClassName,
     claimDeclaration: template?.metadata?.annotations?.[declaredAnnotation],
     createdMs: createdMs(set),
+    retriedAtMs: Date.parse(set.metadata.annotations?.[retriedAtAnnotation] ?? '') || undefined,
   };
 }
 
@@ -121,6 +146,7 @@ function podState(
   const waitingFor =
     report?.joinProblem === undefined ? report?.waitingFor : `admission to the cluster: ${report.joinProblem.message}`;
   const servesWithoutQuorum = allowsStale(pod);
+  const routed = pod.metadata.labels?.[routedLabel];
   return {
     ...versionOf(pod),
     name,
@@ -130,6 +156,7 @@ function podState(
     isProbeReady,
     isReady: isProbeReady && (!servesWithoutQuorum || waitingFor === ''),
     servesWithoutQuorum,
+    isRouted: routed === undefined ? undefined : routed === 'true',
     rejectsToken: view.rejectingPods.includes(name),
     isDeleting,
     isLeftover: isDeleting && hasOtherOwner(pod, statefulSet),
@@ -226,10 +253,11 @@ function isStopped({ status }: PodObject): boolean {
   return (node !== undefined && containerProblem(node) !== undefined) || initContainerStatuses.some(hasFailed);
 }
 
-function restoreFacts({ status }: PodObject): Pick<PodState, 'isRestoring' | 'hasFailedRestore'> {
+function restoreFacts({ status }: PodObject): Pick<PodState, 'isRestoring' | 'hasFailedRestore' | 'restoreResult'> {
   const { state, lastState } = status?.initContainerStatuses?.find(({ name }) => name === rebuildContainer) ?? {};
-  const { exitCode = 0 } = state?.terminated ?? lastState?.terminated ?? {};
-  return { isRestoring: state?.running !== undefined, hasFailedRestore: exitCode !== 0 };
+  const { exitCode = 0, message = '' } = state?.terminated ?? lastState?.terminated ?? {};
+  const restoreResult = exitCode === 0 && message !== '' ? message : undefined;
+  return { isRestoring: state?.running !== undefined, hasFailedRestore: exitCode !== 0, restoreResult };
 }
 
 function hasFailed(container: ContainerStatusView): boolean {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
-import { servesApiLabel } from '../../desired/names.ts';
+import { routedLabel } from '../../desired/names.ts';
 import { ClusterError, TokenRejectedError } from '../../ports/cluster-api.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Caches } from '../kube/caches.ts';
@@ -33,7 +33,7 @@ export class ReadyNodes {
     const addresses = this.#caches
       .of({ namespace, name })
       .pods.filter(
-        ({ metadata, status }) => isTrue(status?.conditions, 'Ready') && metadata.labels?.[servesApiLabel] !== 'false',
+        ({ metadata, status }) => isTrue(status?.conditions, 'Ready') && metadata.labels?.[routedLabel] !== 'false',
       )
       .flatMap((pod) => nodeAddress(pod) ?? [])
       .toSorted();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Cron } from 'croner';
+import { cronOf } from '../../crd/cron.ts';
 
 /** The times of a cron expression. A local time that occurs twice when daylight saving time ends counts only once. */
 export interface Schedule {
@@ -16,8 +16,7 @@ export type ParsedSchedule = Schedule | { readonly problem: string } | undefined
 export function parseSchedule(field: string, pattern: string | undefined, timezone: string): ParsedSchedule {
   if (pattern === undefined) return undefined;
   try {
-    // As in a CronJob, `5/15` means `5-59/15` and `?` means `*`. croner would match every day for a `?` in either day field.
-    const cron = new Cron(pattern.replaceAll('?', '*'), { timezone, paused: true, sloppyRanges: true });
+    const cron = cronOf(pattern, { timezone });
     // Compute a time to validate the time zone, which the constructor does not check.
     cron.nextRun(new Date(0));
     return { has: (atMs) => cron.match(new Date(atMs)), after: (ms) => cron.nextRun(new Date(ms))?.getTime() };

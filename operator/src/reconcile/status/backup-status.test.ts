@@ -2,14 +2,17 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { storedCluster } from '../../crd/read-cluster.ts';
+import { observe } from '../../plan/testing/examples.ts';
 import { backupStatus, backupVerdicts, newBackupEvents } from './backup-status.ts';
 
 it('does not count a backup in the former bucket as current', () => {
   const cluster = storedCluster({ metadata: { name: 'links' }, spec: { backup: { url: 's3://new' } } });
   const last = { name: 'b', clusterId: 'c', startedAtMs: 0, bytes: 1 };
   const report = { earliestMs: undefined, last, verifiedAtMs: 0, problem: undefined, jobs: [] };
-  expect(backupVerdicts(cluster, { ...report, url: 's3://old' })).toMatchObject([{ reason: 'NoBackupYet' }]);
-  expect(backupVerdicts(cluster, { ...report, url: 's3://new' })).toMatchObject([{ reason: 'Current' }]);
+  expect(backupVerdicts(cluster, { ...report, url: 's3://old' }, observe(3))).toMatchObject([
+    { reason: 'NoBackupYet' },
+  ]);
+  expect(backupVerdicts(cluster, { ...report, url: 's3://new' }, observe(3))).toMatchObject([{ reason: 'Current' }]);
 });
 
 it('publishes the result of a verification once, although a later backup ended first', () => {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives `status.backup`, the BackupsCurrent condition and Kubernetes events from the nodes' reports.
 import { durationMs } from '../../crd/duration.ts';
+import { isDefault } from '../../crd/node-option-values.ts';
 import type { BackupStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import type { Observed } from '../../plan/observed.ts';
 import type { BackupJob, BackupReport } from '../../ports/recovery-api.ts';
 import { timeText } from '../kube/time-text.ts';
 import { backupSchedule } from '../schedules/backup-schedule.ts';
@@ -10,6 +12,7 @@ import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
 const minuteMs = 60_000;
+const noUrlText = 'No backups are made, because spec.backup.url is not set. Set it, or set it to "" if you want none.';
 
 /** The Kubernetes event for each result of a backup job, with its meaning for the reference page. */
 export const backupEventTable = {
@@ -52,10 +55,18 @@ export function withSchedule(backup: BackupStatus | undefined, nextMs: number | 
   return Object.keys(rest).length === 0 ? undefined : rest;
 }
 
-/** Returns no verdict for a cluster without a backup bucket. */
-export function backupVerdicts(cluster: ShortLinkCluster, report: BackupReport | undefined): Verdict[] {
+/** Returns no verdict for a cluster that needs no backups. */
+export function backupVerdicts(
+  cluster: ShortLinkCluster,
+  report: BackupReport | undefined,
+  { clusterState }: Observed,
+): Verdict[] {
   const { url, interval = '' } = cluster.spec.backup ?? {};
-  if (url === undefined) return [];
+  if (url === '') return [];
+  if (url === undefined) {
+    const hasMadeBackups = clusterState?.problems?.some(({ reason }) => reason === 'BackupsStopped') === true;
+    return hasMadeBackups || expectsBackups(cluster) ? [verdict('BackupsCurrent', 'NoBackupUrl', noUrlText)] : [];
+  }
   const schedule = backupSchedule(cluster);
   if (schedule !== undefined && 'problem' in schedule)
     return [verdict('BackupsCurrent', 'WrongSchedule', schedule.problem)];
@@ -75,6 +86,15 @@ export function backupVerdicts(cluster: ShortLinkCluster, report: BackupReport |
   return [
     verdict('BackupsCurrent', 'Current', `The last backup, ${last.name}, is from ${timeText(last.startedAtMs)}.`),
   ];
+}
+
+/** Whether the spec configures backups, or did so earlier. */
+function expectsBackups({ spec, status }: ShortLinkCluster): boolean {
+  // The retention window applies to the object store, and the API server adds the defaults of the other fields.
+  const isConfigured = Object.entries(spec.backup ?? {}).some(
+    ([field, value]) => field !== 'window' && !isDefault(`spec.backup.${field}`, value),
+  );
+  return isConfigured || status?.conditions?.some(({ type }) => type === 'BackupsCurrent') === true;
 }
 
 function firstBackupText(url: string, { jobs }: BackupReport, isScheduled: boolean): string {

@@ -161,11 +161,16 @@ export const conditionTable = {
     },
   },
   BackupsCurrent: {
-    meaning: 'The newest backup is recent, in the bucket, and intact. Present only if `spec.backup.url` is set.',
+    meaning:
+      'The newest backup is recent, in the bucket, and intact. Absent if `spec.backup.url` is empty, or backups were never configured.',
     reasons: {
       Current: on('Backups and verifications are on schedule.', ''),
       NoBackupYet: unknown('The bucket has no backup yet.', 'Wait, or run `kubectl shortlink backup create`.'),
       NoAnswer: unknown('No node reports the state of backups.', 'See `Ready`.'),
+      NoBackupUrl: off(
+        'The spec configures backups, or the cluster has made some, but `spec.backup.url` is not set.',
+        'Set `spec.backup.url`, or set it to `""` if the cluster needs no backups.',
+      ),
       WrongSchedule: off(
         '`spec.backup.schedule` or its time zone is invalid, so only the interval applies.',
         'Correct the field.',

@@ -109,7 +109,7 @@ function verdicts(situation: Situation): Verdict[] {
     during(situation, 'Upgrading', { busy: 'Upgrading', idle: 'PodsAsWanted' }),
     during(situation, 'StorageResizing', { busy: 'Resizing', idle: 'VolumesAsWanted' }),
     uploads(situation),
-    ...backupVerdicts(cluster, situation.backups),
+    ...backupVerdicts(cluster, situation.backups, observed),
     jobsRunning,
     ringVerdict(cluster, observed),
     certificatesVerdict(observed, situation.tls),
@@ -130,7 +130,8 @@ function verdicts(situation: Situation): Verdict[] {
   ];
 }
 
-const pausedText = 'spec.paused is true: the operator only updates the status.';
+const pausedText =
+  'spec.paused is true: the operator only updates the status, and routes traffic to the pods that have a quorum.';
 
 function progressing({ cluster, observed, plan, domains }: Situation): Verdict {
   if (cluster.spec.paused) return verdict('Progressing', 'Paused', pausedText);

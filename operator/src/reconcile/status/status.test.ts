@@ -11,6 +11,7 @@ import { statusOf } from './status.ts';
 const idle: Plan = {
   steps: [],
   fallbacks: [],
+  routines: [],
   progress: undefined,
   unfinished: [],
   waitingFor: undefined,

@@ -47,14 +47,17 @@ export function statusOf(input: StatusInput): ShortLinkClusterStatus {
     clusterState === undefined ? unknownStatus(before, fenced) : clusterStatus(clusterState, fenced, listing);
   const conditions = conditionsOf(input);
   const readyReplicas = readyPodCount(observed);
+  const cutOffPods = pods.filter(({ cutOffSinceMs }) => cutOffSinceMs !== undefined).map(({ name }) => name);
+  const cutOff = cutOffPods.length === 0 ? {} : { cutOffPods };
   return {
     ...(metadata.generation === undefined ? {} : { observedGeneration: metadata.generation }),
     ...conditions,
-    summary: summaryOf({ ...seen, ...problemsStatus(observed), ...conditions }),
+    summary: summaryOf({ ...seen, ...cutOff, ...problemsStatus(observed), ...conditions }),
     image,
     replicas: pods.length,
     readyReplicas,
     readyPods: `${readyReplicas}/${spec.suspend ? 0 : replicasOf(cluster)}`,
+    ...cutOff,
     volumeSize: volumeSize(observed),
     selector: selectorText(metadata.name),
     ...pick(before, [

@@ -4,6 +4,7 @@ import { storedCluster } from '../../crd/read-cluster.ts';
 import type { Liveness, Observed } from '../../plan/observed.ts';
 import { node, observe, plan, pod } from '../../plan/testing/examples.ts';
 import { statusOf } from './status.ts';
+import { summaryOf } from './summary.ts';
 import type { StatusInput } from './status.ts';
 
 function status(observed: Observed, spec: object = {}, change: Partial<StatusInput> = {}) {
@@ -105,4 +106,13 @@ describe('the columns of kubectl get', () => {
   ])('show %s ready pods and the summary "%s"', (readyPods, summary, observed, spec) => {
     expect(status(observed, spec)).toMatchObject({ readyPods, summary });
   });
+});
+
+it('names a pod that is cut off, although its peers report its node as down', () => {
+  const conditions = [
+    { type: 'Ready', status: 'True', reason: 'Serving', message: '', lastTransitionTime: '' },
+    { type: 'Degraded', status: 'True', reason: 'NodeNotAlive', message: '', lastTransitionTime: '' },
+  ] as const;
+  const nodes = [{ id: 'a', pod: 'links-0', state: 'OUT' }];
+  expect(summaryOf({ conditions, nodes, cutOffPods: ['links-0'] })).toBe('Degraded: 1 pod cut off');
 });

@@ -83,8 +83,9 @@ function healthSummary({ problems }: ShortLinkClusterStatus): string {
   return problems.includes('PublicUrlCaptured') ? 'Serving: public URL captured' : 'Serving: health unknown';
 }
 
-function causeOf({ nodes = [], ring }: ShortLinkClusterStatus, reason: string): string {
+function causeOf({ nodes = [], cutOffPods = [], ring }: ShortLinkClusterStatus, reason: string): string {
   const down = nodes.filter(({ state }) => state === 'DOWN' || state === 'OUT').length;
+  if (cutOffPods.length > 0 && cutOffPods.length >= down) return `${counted(cutOffPods.length, 'pod')} cut off`;
   if (down === 0) return causes[reason] ?? reason;
   return `${counted(down, 'node')} down${ring?.held === undefined ? '' : ', repair paused'}`;
 }

@@ -18,16 +18,15 @@ import { RecordingLogger, RecordingMetrics } from '../../runtime/testing/recorde
 import { Applier } from '../../runtime/writes/applier.ts';
 import { Expectations } from '../../runtime/writes/expectations.ts';
 import { Actor } from '../actor.ts';
-import { ApiPods } from '../api-pods.ts';
 import { CertificateWriter } from '../certificates/certificate-writer.ts';
 import { Epochs } from '../epochs.ts';
 import { CachedReads } from '../kube/cached-reads.ts';
 import { Caches } from '../kube/caches.ts';
 import { claims, clusters, machines, ownedAndWatched, pods, storageClasses } from '../kube/watched.ts';
 import { WarningReader } from '../observe/warnings.ts';
-import { PodRetries } from '../pod-retries.ts';
 import { Reconciler } from '../reconciler.ts';
 import type { ReconcilerOptions } from '../reconciler.ts';
+import { RoutineWriter } from '../routine-writer.ts';
 import type { ClusterEvent } from '../status/event-table.ts';
 import { eventOf } from '../status/event-text.ts';
 
@@ -81,8 +80,7 @@ export class OperatorProcess {
       caches,
       cachedReads,
       warnings: new WarningReader(api, clock),
-      podRetries: new PodRetries(api, clock),
-      apiPods: new ApiPods(api),
+      routineWriter: new RoutineWriter({ api, applier, expectations }),
       pki: nodePki,
       actor: new Actor({ api, applier, expectations, cachedReads, certificates }),
       applier,

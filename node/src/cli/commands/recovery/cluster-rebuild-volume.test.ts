@@ -125,6 +125,9 @@ it('a cluster that made backups is restored without backup.url only on request',
   );
   expect(await runCli(unset)).toMatchObject({ exitCode: 1, err: expect.stringContaining('an empty --backup.url=') });
   expect(await runCli([...unset, '--backup.url='])).toMatchObject({ exitCode: 0 });
+  const pod = { KUBERNETES_SERVICE_HOST: 'kubernetes' };
+  expect(await runCli(unset, pod)).toMatchObject({ exitCode: 1, err: expect.stringContaining('spec.backup.url') });
+  expect(await runCli(unset, { ...pod, SHORTLINK_BACKUP_URL: '' })).toMatchObject({ exitCode: 0 });
 });
 
 it('in a pod, a leftover --again does not replace the cluster that it has created', async () => {

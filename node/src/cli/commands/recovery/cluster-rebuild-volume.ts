@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { writeFileSync } from 'node:fs';
 import { checkObjectStoreUrl } from '@shortlink/common/admin/object-store-url.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -26,6 +27,8 @@ import {
   supersededParagraphs,
   warnOfRollback,
 } from '../../object-store/run-restore.ts';
+
+const resultMaxCharacters = 1000;
 
 const ownFlags = {
   config: configFlag,
@@ -109,7 +112,7 @@ export async function restoreVolume(
   const request = {
     ...choice,
     discard: discardedClusters(flags.discard, io),
-    missingBackupFlag: flags.copy || hasBackupChoice(argv, config, io) ? undefined : '--backup.url',
+    missingBackupFlag: flags.copy || config.backup.isChosen ? undefined : backupSetting(io),
     replaces,
     replacedNode: replaces ? volume.nodeId() : undefined,
     choosesStore: flags.from === '' && flags.at === undefined && !flags.adopt,
@@ -126,7 +129,7 @@ export async function restoreVolume(
   const complete = flags.replace ? undefined : await volume.finishInterrupted();
   if (complete !== undefined)
     return io.out(`the volume of ${node.name} in cluster ${complete} was complete, and is in ${data.dir} now`);
-  // Only the operator sets this variable.
+  // Only the operator sets this variable and RESTORE_RESULT_FILE.
   const resourceUid = io.env['RESTORE_RESOURCE_UID'];
   const report = await unlessRejected(data.dir, resourceUid, argv, async () =>
     runRestore(io, async (output) => volume.build({ ...request, ...output }), names),
@@ -137,6 +140,13 @@ export async function restoreVolume(
   warnOfMissingProtections(config, isPod(io) ? 'in the ShortLinkCluster’s spec' : 'on all nodes', io);
   const outcome = `${outcomeText(report, flags.copy)} on the volume of ${node.name}`;
   io.out([outcome, ...details(report, warnings, oldData)].join('\n\n'));
+  const resultFile = io.env['RESTORE_RESULT_FILE'];
+  if (resultFile !== undefined) writeFileSync(resultFile, resultText([outcome, contentsText(report), ...warnings]));
+}
+
+/** Kubernetes keeps only the end of a longer termination message, which would lose the outcome. */
+function resultText(paragraphs: readonly string[]): string {
+  return paragraphs.join('\n').slice(0, resultMaxCharacters);
 }
 
 function details(report: RestoreReport, warnings: readonly string[], oldData: string | undefined): readonly string[] {
@@ -151,9 +161,8 @@ function details(report: RestoreReport, warnings: readonly string[], oldData: st
   ];
 }
 
-/** A ShortLinkCluster cannot say that it wants no backups, other than by omitting them. */
-function hasBackupChoice(argv: readonly string[], { backup }: Config, io: Io): boolean {
-  return isPod(io) || backup.url !== '' || argv.some((word) => word.startsWith('--backup.url'));
+function backupSetting(io: Io): string {
+  return isPod(io) ? 'spec.backup.url' : '--backup.url';
 }
 
 /** @throws CliError */

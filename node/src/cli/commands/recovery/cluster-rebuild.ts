@@ -106,7 +106,7 @@ export const clusterRebuildCommand = command({
     const choice = restoreChoice(values, values.from, first.config);
     const work = join(values.data, workDirectory);
     const nodes = planned.map(({ name, config }) => ({ config, dataDir: join(work, name) }));
-    const hasBackupChoice = values.copy || first.config.backup.url !== '' || settings.has('backup.url');
+    const hasBackupChoice = values.copy || first.config.backup.isChosen;
     const missingBackupFlag = hasBackupChoice ? undefined : '--set backup.url';
     const request = { ...choice, nodes, resumes: false, policy: policyOf(planned, settings), missingBackupFlag };
     const { previewRestoreAt, restoreClusterAt } = await import('../../../offline/restore-volumes.ts');

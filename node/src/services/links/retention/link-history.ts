@@ -87,6 +87,18 @@ export async function restoreLink(context: CreateContext, code: string, options:
   return result.link;
 }
 
+/** Brings back an owner's link only if a restore of the cluster, and not a person, deleted it. @throws ServiceError */
+export async function recoverLink(
+  context: CreateContext,
+  code: string,
+  options: MutationOptions & { readonly ifCreator: string },
+): Promise<Link> {
+  // With an owner, a link without a history is also not found.
+  const [latest] = await linkHistory(context, code, { ...options, consistency: 'linearizable' });
+  if (latest?.action !== 'deleted' || latest.actor !== undefined || latest.link.block !== undefined) throw notFound();
+  return restoreLink(context, code, { ...options, ifRevision: latest.revision });
+}
+
 /** A reset of clicks cannot be undone. If the latest changes are resets, returns the version before the preceding edit. */
 function revisionBeforeResets(versions: readonly HistoryEntry[]): Revision | undefined {
   const resets = versions.findIndex(({ changed }) => !changed.includes('clicksReset'));
