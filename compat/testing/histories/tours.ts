@@ -31,6 +31,9 @@ const templates = {
     createWithId; createLink path=sale; addAlias link=sale path=007; catchUp link=menu by=id change=recreate overwrite=yes
     catchUp link=menu by=id change=expire; catchUp link=sale change=recreate overwrite=yes; catchUp link=sale
     restoreLink link=sale; catchUp link=menu by=id`,
+  erasure: `
+    createWithId; createLink path=sale; createLink path=7; addClicks link=sale; deleteLink link=7
+    purgeOfAllOwners link=menu via=*; eraseOwner link=sale dryRun=yes via=*; eraseOwner link=sale via=*`,
   people: `
     invite via=*; importForPerson; addClicks; changeRole role=editor via=*; joinTeam via=*; leaveTeam via=*
     deleteTeam via=*; setTeam via=*; personalKey; keySession; signedToken; revokeToken

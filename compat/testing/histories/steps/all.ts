@@ -3,6 +3,7 @@ import type { Steps } from '../turn.ts';
 import { abuseSteps } from './abuse.ts';
 import { attentionSteps } from './attention.ts';
 import { domainSteps } from './domains.ts';
+import { erasureSteps } from './erasure.ts';
 import { importSteps } from './imports.ts';
 import { integrationSteps } from './integrations.ts';
 import { keySteps } from './keys.ts';
@@ -25,7 +26,7 @@ const aboutPeople = {
   ...integrationSteps,
   ...abuseSteps,
 };
-const aboutLinks = { ...linkSteps, ...domainSteps, ...importSteps, ...abuseSteps };
+const aboutLinks = { ...linkSteps, ...erasureSteps, ...domainSteps, ...importSteps, ...abuseSteps };
 
 export const steps: Steps = { ...aboutPeople, ...aboutLinks, ...attentionSteps, ...settingSteps };
 

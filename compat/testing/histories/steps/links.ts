@@ -105,41 +105,6 @@ async function changeId(turn: Turn): Promise<void> {
   await update(turn, link, { body: { externalId }, flags: ['--external-id', externalId] });
 }
 
-async function purgeOwn(turn: Turn): Promise<void> {
-  const { world, intent } = turn;
-  const { creatorId, externalId } = turn.link().fields;
-  const selection = turn.option<{ readonly externalId?: string; readonly tag?: string }>('by', {
-    id: externalId === undefined ? undefined : { externalId },
-    tag: { tag },
-  });
-  const dryRun = turn.flag('dryRun');
-  turn.actAsAnyone('create');
-  const flags = selection.tag === undefined ? ['--external-id', String(externalId)] : ['--tag', tag];
-  const isAdmin = intent.actor?.permissions.includes('administer') ?? true;
-  const selected = world.links.all.filter(
-    ({ fields }) =>
-      fields.creatorId === creatorId &&
-      (selection.tag === undefined ? fields.externalId === externalId : fields.tags?.includes(tag)),
-  );
-  const wanted = dryRun ? [] : selected.filter((link) => exists(link) && (isAdmin || !link.isBlocked));
-  const kept = world.links.all.filter((link) => exists(link) && !wanted.includes(link));
-  // The command fails after it has purged the other links if one is blocked.
-  const result = await turn.attempt({
-    purgeLinks: { body: { ...selection, creatorId, dryRun } },
-    'shortlink link purge': [...flags, '--creator-id', creatorId, dryRun ? '--dry-run' : '--yes'],
-  });
-  if (!result.warning.includes('blocked links')) turn.accept(result);
-  world.require(
-    isAdmin || intent.actor?.seen?.creatorId === creatorId,
-    `${turn.caller.name} may not purge these links`,
-  );
-  for (const link of wanted) intent.stopped.add(link);
-  intent.afterwards.push(() => {
-    for (const link of wanted) world.require(link.isDeleted, `${link.code} was not purged`);
-    for (const link of kept) world.require(!link.isDeleted, `${link.code} was purged, although it was not selected`);
-  });
-}
-
 async function addAlias(turn: Turn): Promise<void> {
   const { code: target, entry } = turn.link(exists);
   const code = chooseCode(turn, domainOf(target));
@@ -285,7 +250,6 @@ export const linkSteps = {
   createWithId: { weight: 3, since: '0.11', run: createWithId },
   repeatCreate: { weight: 1, since: '0.11', run: repeatCreate },
   changeId: { weight: 2, since: '0.11', run: changeId },
-  purgeOwn: { weight: 1, since: '0.11', run: purgeOwn },
   addAlias: { weight: 5, since: '0.8', run: addAlias },
   editLink: { weight: 3, run: editLink },
   turnIntoAlias: { weight: 1, since: '0.8', run: turnIntoAlias },
