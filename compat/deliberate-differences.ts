@@ -63,6 +63,34 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     ],
   },
   {
+    step: 'A create with an `externalId` is a conflict',
+    histories: [
+      {
+        pattern: /^repeatCreate: .* status: (?:200 → 409|0 → 4)$/,
+        example: 'createWithId; stopLink how=disable; repeatCreate',
+      },
+    ],
+  },
+  {
+    step: 'A row of an import is a conflict if its link has another card',
+    histories: [
+      {
+        pattern: /^importFile: shortlink import\(.*\) (?:status: 0 → 4$|exists: |conflict: |rows)/,
+        after: /changeId/,
+        example: 'createWithId; exportFile; changeId id=none; importFile mode=skip',
+      },
+    ],
+  },
+  {
+    step: 'A visit limit brings a confirmation page',
+    results: {
+      'import restricted.csv': {
+        repeated: { exitCode: 0, output: { exists: 3 } },
+        links: [{ code: 'limited', confirmVisit: true, visit: { status: 200 } }, { code: 'locked' }, { code: 'off' }],
+      },
+    },
+  },
+  {
     step: 'The metric `shortlink_node_writable`',
     interfaces: ['metrics > shortlink_node_writable > was removed'],
   },

@@ -1536,7 +1536,7 @@ export interface Change {
     readonly tags?: ReadonlyArray<string> | null;
     /** Free-form notes. */
     readonly notes?: string | null;
-    /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+    /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
     readonly externalId?: string | null;
     /** The title that chat and social apps show for the link. */
     readonly cardTitle?: string | null;
@@ -1558,7 +1558,7 @@ export interface Change {
     readonly forwardQuery?: boolean | null;
     /** Appends the path that follows the code to the destination. */
     readonly forwardPath?: boolean | null;
-    /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+    /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
     readonly confirmVisit?: boolean | null;
     /** Clicks cause link.clicked events, which webhooks can receive. */
     readonly reportClicks?: boolean | null;
@@ -2280,7 +2280,7 @@ export interface ExportedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2302,7 +2302,7 @@ export interface ExportedLink {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2337,7 +2337,7 @@ export interface ExportedVersion {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2359,7 +2359,7 @@ export interface ExportedVersion {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2402,7 +2402,7 @@ export interface FoundLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2424,7 +2424,7 @@ export interface FoundLink {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2577,7 +2577,7 @@ export interface ImportedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2598,7 +2598,7 @@ export interface ImportedLink {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2633,7 +2633,7 @@ export interface ImportedVersion {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2654,7 +2654,7 @@ export interface ImportedVersion {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2818,7 +2818,7 @@ export interface Link {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -2840,7 +2840,7 @@ export interface Link {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;
@@ -2888,7 +2888,7 @@ export interface LinkChanges {
   readonly tags?: ReadonlyArray<string> | null;
   /** Free-form notes. */
   readonly notes?: string | null;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string | null;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string | null;
@@ -2910,7 +2910,7 @@ export interface LinkChanges {
   readonly forwardQuery?: boolean | null;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean | null;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean | null;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean | null;
@@ -3182,7 +3182,7 @@ export interface NewLink {
   readonly codeLength?: number;
   readonly expiresAt?: string | null;
   readonly creatorId?: string;
-  /** Returns the creator's live link with the same domain, destination, expiry and options, if there is one. Not allowed with a password, with maxVisits or in a transaction. */
+  /** Returns the creator's live link with the same domain, destination, expiry, options and card, and with the requested tags, if there is one. Not allowed with a password, with maxVisits or in a transaction. */
   readonly reuse?: boolean;
   /** A display name for the link. */
   readonly title?: string | null;
@@ -3190,7 +3190,7 @@ export interface NewLink {
   readonly tags?: ReadonlyArray<string> | null;
   /** Free-form notes. */
   readonly notes?: string | null;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string | null;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string | null;
@@ -3212,7 +3212,7 @@ export interface NewLink {
   readonly forwardQuery?: boolean | null;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean | null;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean | null;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean | null;
@@ -3430,6 +3430,8 @@ export interface Problem {
   readonly field?: string;
   /** Stable identifier of the cause, for errors that have one. */
   readonly reason?: string;
+  /** The code of the link that has the externalId of a conflicting create. */
+  readonly linkCode?: string;
   /** Whether the same request may succeed later. */
   readonly retryable: boolean;
   /** Present if the write is committed, but did not reach its acknowledgement level in time. */
@@ -3672,7 +3674,7 @@ export interface RingNode {
 }
 
 export interface RowSource {
-  /** Rows without a code that have a password or visit limit get separate links if their keys differ. */
+  /** Rows without a code that have a password or visit limit get separate links if their keys differ. Any other row without a code or an external ID is a conflict if it has a key and isRepeat, unless reuse is set. */
   readonly key?: string;
   /** A different, earlier row of the file would get the same link, and takes precedence. */
   readonly isRepeat?: boolean;
@@ -4216,7 +4218,7 @@ export interface TrashedLink {
   readonly tags?: ReadonlyArray<string>;
   /** Free-form notes. */
   readonly notes?: string;
-  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it. */
+  /** Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended. */
   readonly externalId?: string;
   /** The title that chat and social apps show for the link. */
   readonly cardTitle?: string;
@@ -4238,7 +4240,7 @@ export interface TrashedLink {
   readonly forwardQuery?: boolean;
   /** Appends the path that follows the code to the destination. */
   readonly forwardPath?: boolean;
-  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit. */
+  /** Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit. */
   readonly confirmVisit?: boolean;
   /** Clicks cause link.clicked events, which webhooks can receive. */
   readonly reportClicks?: boolean;

@@ -13,7 +13,7 @@ export const booleanOptions = {
   },
   "confirmVisit": {
     "label": "Confirm visits",
-    "description": "Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit.",
+    "description": "Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit.",
     "isRestriction": true
   },
   "reportClicks": {

@@ -11,6 +11,8 @@ export class ShortlinkError extends Error {
   readonly reason: string | undefined;
   /** The invalid request field, if any. */
   readonly field: string | undefined;
+  /** The code of the link that has the external ID of a conflicting create. */
+  readonly linkCode: string | undefined;
   /** Whether the same request may succeed later. */
   readonly isRetryable: boolean;
   /** The server's `Retry-After` value, if it sent one. */
@@ -24,6 +26,7 @@ export class ShortlinkError extends Error {
     message: string,
     details: Pick<ShortlinkError, 'status' | 'kind' | 'field' | 'isRetryable'> & {
       readonly reason?: string | undefined;
+      readonly linkCode?: string | undefined;
       readonly retryAfterMs?: number | undefined;
       readonly requestId?: string | undefined;
       readonly isCommitted?: boolean | undefined;
@@ -34,6 +37,7 @@ export class ShortlinkError extends Error {
     this.kind = details.kind;
     this.reason = details.reason;
     this.field = details.field;
+    this.linkCode = details.linkCode;
     this.isRetryable = details.isRetryable;
     this.requestId = details.requestId;
     this.retryAfterMs = details.retryAfterMs;
@@ -123,6 +127,7 @@ export async function errorOf(response: Response): Promise<ShortlinkError> {
     status: response.status,
     kind,
     reason: problem.reason,
+    linkCode: problem.linkCode,
     field,
     isRetryable: retryable,
     retryAfterMs,
@@ -170,6 +175,7 @@ interface Problem {
   readonly detail?: string;
   readonly reason?: string;
   readonly field?: string;
+  readonly linkCode?: string;
   readonly retryable?: boolean;
   readonly committed?: boolean;
 }

@@ -43,6 +43,10 @@ export type PublicAttributeValues = {
 export const exportedAttributeNames = ["title","tags","notes","validFrom","expiredUrl","passwordHash","maxVisits","forwardQuery","rules","usedVisits","forwardPath","urlTemplate","confirmVisit","redirectStatus","reportClicks","externalId","cardTitle","cardDescription","cardImageUrl"] as const;
 export type ExportedAttributeName = (typeof exportedAttributeNames)[number];
 
+/** The fields that identify a row without a code, and those that distinguish the variants of one such row. */
+export const contentNames = ["url","creatorId","expiresAt","disabled","title","tags","notes","externalId","validFrom","passwordHash","maxVisits","rules","expiredUrl","forwardQuery"] as const;
+export const variantNames = ["cardTitle","cardDescription","cardImageUrl","redirectStatus","urlTemplate","forwardPath","confirmVisit","reportClicks"] as const;
+
 /** The fields that hold URLs. */
 export const addressNames = ["url","cardImageUrl","rules","expiredUrl","urlTemplate"] as const;
 

@@ -13,6 +13,7 @@ export const errorReasons = {
   indexTruncated: 'An export could lack links because of `search.maxLinks`.',
   editedHere: 'The link of an imported row was created, changed or deleted here, and the row does not reflect that.',
   codeAssigned: 'An imported row has no code, and its message only says that one was generated or reused.',
+  sharedLink: 'An imported row has no code, and differs from an earlier row only in cells that do not identify a link.',
   ownHost: 'The destination points to this service.',
 } as const;
 

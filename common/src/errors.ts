@@ -45,6 +45,8 @@ export class ServiceError extends Error {
   override readonly name = 'ServiceError';
   readonly kind: ErrorKind;
   readonly field: string | undefined;
+  /** The code of the existing link with which a create conflicts. */
+  readonly linkCode: string | undefined;
   /** Replaces the title of the kind where that title would mislead. */
   readonly title: string | undefined;
   readonly reason: ErrorReason | undefined;
@@ -65,6 +67,7 @@ export class ServiceError extends Error {
     message: string,
     options: {
       field?: string | undefined;
+      linkCode?: string | undefined;
       title?: string | undefined;
       cause?: unknown;
       reason?: ErrorReason | undefined;
@@ -77,6 +80,7 @@ export class ServiceError extends Error {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.kind = kind;
     this.field = options.field;
+    this.linkCode = options.linkCode;
     this.title = options.title;
     this.reason = options.reason;
     this.ageMs = options.ageMs;

@@ -348,6 +348,8 @@ function withEarlierRow(firstLines: Map<string, number>, { line }: LinkRow, resu
   if (code === undefined) return result;
   const first = firstLines.get(code);
   if (first === undefined && isImported(status) && firstLines.size < rememberedMax) firstLines.set(code, line);
+  if (first !== undefined && result.reason === 'sharedLink')
+    return { ...result, message: `${result.message} (line ${first})` };
   return first === undefined || status !== 'conflict'
     ? result
     : { status, code, message: `an earlier row has the same code (line ${first})` };

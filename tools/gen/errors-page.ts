@@ -22,7 +22,7 @@ const grpcNames: Readonly<Record<number, string>> = {
 
 const intro = `Every error has a stable, machine-readable kind and a message that may change between releases. HTTP returns errors as problem details
 (RFC 9457, \`application/problem+json\`). gRPC returns a status, or a \`shortlink.types.v1.Error\` message within a streaming call.
-gRPC trailers contain the kind (\`shortlink-error-kind\`), the reason (\`shortlink-error-reason\`), the invalid field (\`shortlink-error-field\`) and the maximum age of a stale read (\`shortlink-age-ms\`).
+gRPC trailers contain the kind (\`shortlink-error-kind\`), the reason (\`shortlink-error-reason\`), the invalid field (\`shortlink-error-field\`), the percent-encoded code of a conflicting link (\`shortlink-link-code\`) and the maximum age of a stale read (\`shortlink-age-ms\`).
 
 After \`timeout\` or \`internal\`, a write may or may not have been applied, so retry it with the same idempotency key. All other kinds mean that it was not applied.
 The outcome is also unknown after a broken connection, which gRPC libraries report as \`UNAVAILABLE\`, and after a 502, 503 or 504 from a proxy.

@@ -51,7 +51,9 @@ const rowSource = z
       .string()
       .max(256)
       .optional()
-      .describe('Rows without a code that have a password or visit limit get separate links if their keys differ.'),
+      .describe(
+        'Rows without a code that have a password or visit limit get separate links if their keys differ. Any other row without a code or an external ID is a conflict if it has a key and isRepeat, unless reuse is set.',
+      ),
     isRepeat: z
       .boolean()
       .optional()

@@ -82,7 +82,7 @@ export const newLink = z
       .boolean()
       .optional()
       .describe(
-        "Returns the creator's live link with the same domain, destination, expiry and options, if there is one. Not allowed with a password, with maxVisits or in a transaction.",
+        "Returns the creator's live link with the same domain, destination, expiry, options and card, and with the requested tags, if there is one. Not allowed with a password, with maxVisits or in a transaction.",
       ),
     ...attributeChangeFields,
     ...optionChangeFields,

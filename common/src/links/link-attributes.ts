@@ -74,7 +74,8 @@ export const publicAttributes = {
     maxBytes: 255,
     flag: 'external-id',
     label: 'External ID',
-    description: 'Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it.',
+    description:
+      'Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended.',
     roles: { compared: 'ifStated', rowIdentity: 'content', address: 'none', isErased: true },
   },
   cardTitle: {
@@ -136,7 +137,7 @@ export const booleanOptions = {
     label: 'Confirm visits',
     isRestriction: true,
     description:
-      'Visitors must press a button first, so that mail scanners cannot use up a limited link. On by default for a new link with a visit limit.',
+      'Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit.',
     roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
   },
   reportClicks: {
@@ -243,6 +244,8 @@ export const linkAttributes = {
     roles: bookkeeping,
   },
   ...optionAttributes,
+  /** See `confirmation.ts`. */
+  confirmChoice: { tag: 26, kind: 'number', max: 2, roles: bookkeeping },
   /** See `blocked-link.ts`. */
   block: {
     tag: 15,

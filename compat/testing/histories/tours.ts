@@ -34,6 +34,10 @@ const templates = {
   erasure: `
     createWithId; createLink path=sale; createLink path=7; addClicks link=sale; deleteLink link=7
     purgeOfAllOwners link=menu via=*; eraseOwner link=sale dryRun=yes via=*; eraseOwner link=sale via=*`,
+  repeats: `
+    createWithId; varyCreate via=*; varyCreate with=otherTag via=*; varyCreate with=card via=*
+    varyCreate with=password via=*; stopLink how=expire; wait; varyCreate via=*
+    createLink path=sale; limitVisits link=sale undo=yes via=*; limitVisits link=sale via=*`,
   people: `
     invite via=*; importForPerson; addClicks; changeRole role=editor via=*; joinTeam via=*; leaveTeam via=*
     deleteTeam via=*; setTeam via=*; personalKey; keySession; signedToken; revokeToken

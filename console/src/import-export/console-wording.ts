@@ -13,6 +13,7 @@ const instructions: Readonly<Record<Setting, string>> = {
   dateOrder: 'set the date order under More settings',
   dropQuery: 'set "Forward the query" to Never',
   encoding: 'set the encoding under More settings',
+  idColumn: 'select the column that tells them apart as the external ID',
   keepStatus: 'set "Status of the redirects" under More settings',
   list: 'save it as a separate file',
   mergeDomains: 'merge its links into the default domain',

@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { expect, test } from 'vitest';
-import { changesOf, conflictingFields, draftOf, parseTags, removedProtections, withEdit } from './draft.ts';
+import {
+  changesOf,
+  conflictingFields,
+  draftOf,
+  parseTags,
+  removedProtections,
+  withDefaultConfirmation,
+  withEdit,
+} from './draft.ts';
 
 const link = { url: 'https://example.com/', title: 'Old', expiresAt: '2040-07-01T12:30:00.000Z' } as Api.Link;
 const saved = draftOf(link);
@@ -38,4 +46,20 @@ test('names the restrictions that a change removes', () => {
   const locked = { ...saved, ...draftOf({ hasPassword: true, maxVisits: 1 }), expiresAt: saved.expiresAt };
   expect(removedProtections(locked, draftOf({ maxVisits: 2 }))).toBe('the password and the expiry');
   expect(removedProtections(saved, locked)).toBe('');
+});
+
+test('a first visit limit checks the confirmation, which is sent as the default unless the user clears it', () => {
+  const limited = withDefaultConfirmation(saved, saved, { ...saved, maxVisits: '1' });
+  expect(limited.confirmVisit).toBe('Yes');
+  expect(withDefaultConfirmation(saved, limited, { ...limited, maxVisits: '' })).toEqual(saved);
+  expect(
+    withDefaultConfirmation(saved, { ...limited, confirmVisit: '' }, { ...saved, maxVisits: '2' }).confirmVisit,
+  ).toBe('');
+  const cleared = withEdit({}, saved, 'maxVisits', '1');
+  expect(changesOf(withEdit(cleared, saved, 'confirmVisit', 'Yes'), link)).toEqual({
+    maxVisits: 1,
+    confirmVisit: null,
+  });
+  expect(changesOf(cleared, link)).toEqual({ maxVisits: 1, confirmVisit: false });
+  expect(changesOf(cleared, { ...link, maxVisits: 5 })).toEqual({ maxVisits: 1 });
 });

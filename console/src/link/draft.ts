@@ -107,7 +107,20 @@ export function changesOf(edits: Edits, link: Api.Link): Api.LinkChanges {
     ...(maxVisits && { maxVisits: maxVisits.to === '' ? null : Number(maxVisits.to) }),
     ...(redirectStatus && { redirectStatus: Number(redirectStatus.to) || null }),
     ...Object.fromEntries(booleanOptionNames.flatMap((name) => (edits[name] ? [[name, edits[name].to !== '']] : []))),
+    ...(maxVisits?.to && !link.maxVisits && !link.confirmVisit && confirmationWithLimit(edits.confirmVisit?.to)),
   };
+}
+
+/** Null selects the default, so that the confirmation that comes with a limit also ends with it. */
+function confirmationWithLimit(checked: string | undefined): Pick<Api.LinkChanges, 'confirmVisit'> {
+  return { confirmVisit: checked ? null : false };
+}
+
+/** Checks the confirmation when the user gives a link its first visit limit, and clears it if they take that back. */
+export function withDefaultConfirmation(saved: Draft, before: Draft, next: Draft): Draft {
+  const togglesLimit = (before.maxVisits === '') !== (next.maxVisits === '');
+  if (!togglesLimit || saved.maxVisits !== '' || saved.confirmVisit !== '') return next;
+  return { ...next, confirmVisit: next.maxVisits && 'Yes' };
 }
 
 function changedDestinations(edits: Edits, link: Api.Link): Api.LinkChanges {
@@ -130,10 +143,10 @@ export function newLinkOf(draft: Draft): Api.NewLink {
     ...(expiresAt && { expiresAt: new Date(expiresAt).toISOString() }),
     ...(validFrom && { validFrom: new Date(validFrom).toISOString() }),
     ...(password && { password }),
-    // The node would otherwise turn the confirmation on.
-    ...(maxVisits && { maxVisits: Number(maxVisits), confirmVisit: draft.confirmVisit !== '' }),
+    ...(maxVisits && { maxVisits: Number(maxVisits) }),
     ...(redirectStatus && { redirectStatus: Number(redirectStatus) }),
     ...Object.fromEntries(booleanOptionNames.filter((name) => draft[name]).map((name) => [name, true])),
+    ...(maxVisits && confirmationWithLimit(draft.confirmVisit)),
   };
 }
 

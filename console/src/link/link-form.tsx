@@ -24,6 +24,7 @@ import {
   editableDraft,
   editedDraft,
   removedProtections,
+  withDefaultConfirmation,
   withEdit,
 } from './draft.ts';
 import type { Draft, DraftField, Edits } from './draft.ts';
@@ -81,7 +82,8 @@ export function LinkForm({ link, isEditable }: { readonly link: Api.Link; readon
   const form = useRef<HTMLFormElement>(null);
   const errors = useFieldErrors(form, isDirty ? error : undefined, draftFields);
   const draft = editedDraft(saved, edits);
-  const change = (next: Draft): void => {
+  const change = (typed: Draft): void => {
+    const next = withDefaultConfirmation(saved, draft, typed);
     for (const field of draftFields.filter((name) => next[name] !== draft[name])) {
       errors.onEdit(field);
       updateEdits(code, (all) => withEdit(all, saved, field, next[field]));

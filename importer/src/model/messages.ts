@@ -18,6 +18,7 @@ export type Setting =
   | 'dateOrder'
   | 'dropQuery'
   | 'encoding'
+  | 'idColumn'
   | 'keepStatus'
   | 'list'
   | 'mergeDomains'

@@ -276,6 +276,8 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
   };
   addDescriptions(link, fields);
   for (const name of booleanOptionNames) if (isSet(fields[name])) link[name] = true;
+  // A visit limit would otherwise turn the confirmation on.
+  if (maxVisits !== undefined && fields.confirmVisit !== undefined) link.confirmVisit ??= false;
   return link;
 }
 

@@ -10,10 +10,15 @@ export function messageOf({ message, reason, differences }: ImportResult, link: 
   if (message === undefined) return [];
   return {
     text: message,
-    remedies: reason === 'missingGrant' ? ownerRemedies(link.creatorId) : [],
+    remedies: remediesOf(reason, link),
     fields: differences,
     isCodeReport: reason === 'codeAssigned',
   };
+}
+
+function remediesOf(reason: ImportResult['reason'], link: ImportedLink): readonly Remedy[] {
+  if (reason === 'sharedLink') return [{ change: 'idColumn', purpose: 'to give each row a link' }, 'delete the row'];
+  return reason === 'missingGrant' ? ownerRemedies(link.creatorId) : [];
 }
 
 function ownerRemedies(owner: string | undefined): readonly Remedy[] {

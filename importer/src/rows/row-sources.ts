@@ -3,7 +3,7 @@
 // so it cannot know about earlier rows, ignored columns or empty cells.
 import type { ImportedLink, RowSource } from '@shortlink/client/api.gen.ts';
 import { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
-import { publicAttributeNames } from '@shortlink/client/link-attributes.gen.ts';
+import { contentNames, publicAttributeNames, variantNames } from '@shortlink/client/link-attributes.gen.ts';
 import { isHttpStatus } from '../model/cells.ts';
 import { ImportError } from '../model/source.ts';
 import type { RawRow, ReadOptions } from '../model/source.ts';
@@ -18,19 +18,23 @@ interface SourceOptions extends Pick<ReadOptions, 'columns' | 'forwardQuery'> {
 
 const options = [...settableOptionNames.filter((name) => name !== 'password'), 'expiresAt'] as const;
 const removable = [...publicAttributeNames, ...options] as const;
+const behaviorNames = [...new Set([...options, ...variantNames])];
 const rememberedMax = 5_000_000;
 
 export class RowSources {
   readonly #options: SourceOptions;
   /** For each group of rows that would get the same link, the digest of the first. */
   readonly #firstRows = new Map<bigint, bigint>();
+  /** The same for the rows whose derived codes start alike. */
+  readonly #firstVariants = new Map<bigint, bigint>();
 
   constructor(given: SourceOptions) {
     this.#options = given;
   }
 
   /** Receives the rows in the order in which they are sent. @throws ImportError */
-  add(row: LinkRow): LinkRow {
+  add(given: LinkRow): LinkRow {
+    const row = withSourceConfirmation(given);
     // An alias can be sent twice, and does not repeat itself.
     if (row.link === undefined || row.link.source !== undefined) return row;
     const { link, raw, formerCreatorIds } = row;
@@ -42,6 +46,7 @@ export class RowSources {
     const source: RowSource = {
       ...(key && { key }),
       ...(this.#isRepeat(link, key) && { isRepeat: true }),
+      ...this.#sharing(link, raw, key),
       ...(formerCreatorIds && { formerCreatorIds }),
       ...(emptyFields.length > 0 && { emptyFields }),
       ...(isUpdate && this.#identity(row)),
@@ -63,13 +68,27 @@ export class RowSources {
   #isRepeat(link: ImportedLink, key: string | undefined): boolean {
     const group = this.#groupOf(link);
     if (group === undefined) return false;
-    const id = digestOf([link.domain, group]);
     const own = digestOf(link.code === undefined && link.externalId === undefined ? [descriptionsOf(link), key] : link);
-    const first = this.#firstRows.get(id);
-    if (first !== undefined) return first !== own;
-    if (this.#firstRows.set(id, own).size > rememberedMax)
-      throw new ImportError(`this import can compare at most ${rememberedMax} rows with each other; split the file`);
-    return false;
+    return firstOf(this.#firstRows, [link.domain, group], own) !== own;
+  }
+
+  /**
+   * Marks a row whose derived codes an earlier row has too. Another variant, such as another card, gets its own link.
+   * A row that differs only in other cells, such as a recipient's address, also gets a key, and the cluster rejects it.
+   */
+  #sharing(link: ImportedLink, raw: RawRow | undefined, key: string | undefined): RowSource {
+    if ((link.code ?? link.externalId) !== undefined || this.#options.reuse === true) return {};
+    if (raw === undefined || raw.cells.length === 1) return {};
+    const normalized = { ...link, url: normalizedUrl(link) };
+    const content = [link.domain, link.hasPassword, key, contentNames.map((name) => normalized[name])];
+    const variant = digestOf(variantNames.map((name) => link[name] || undefined));
+    const rest = isExclusive(link) ? 0n : digestOf([keyOf(raw), link.clicks, link.createdAt]);
+    // One entry holds both digests, because nearly every row is the only one with its content.
+    const own = (variant << 64n) | rest;
+    const first = firstOf(this.#firstVariants, content, own);
+    if (first === own) return {};
+    const isOwnVariant = first >> 64n !== variant && firstOf(this.#firstVariants, [content, `${variant}`], own) === own;
+    return isOwnVariant ? { isRepeat: true } : { isRepeat: true, key: rest.toString(36) };
   }
 
   #groupOf(link: ImportedLink): unknown {
@@ -93,6 +112,28 @@ export class RowSources {
   }
 }
 
+/** A shortener's limited link stays without a confirmation. The cluster recognizes one that has a creation time itself. */
+function withSourceConfirmation(row: LinkRow): LinkRow {
+  if (row.link === undefined) return row;
+  const { code, maxVisits, createdAt, confirmVisit = false } = row.link;
+  if (maxVisits === undefined || code === undefined || createdAt !== undefined) return row;
+  const isFromShortener = row.isFromProduct === true || row.isOwnExport === true;
+  return isFromShortener ? { ...row, link: { ...row.link, confirmVisit } } : row;
+}
+
+/** Returns the digest of the first row of a group, which is `own` for a new group. @throws ImportError */
+function firstOf(firstRows: Map<bigint, bigint>, group: unknown, own: bigint): bigint {
+  const id = digestOf(group);
+  const first = firstRows.get(id);
+  if (first === undefined && firstRows.set(id, own).size > rememberedMax)
+    throw new ImportError(`this import can compare at most ${rememberedMax} rows with each other; split the file`);
+  return first ?? own;
+}
+
+function normalizedUrl({ url = '' }: ImportedLink): string {
+  return URL.canParse(url) ? new URL(url).href : url;
+}
+
 function descriptionsOf(link: ImportedLink): readonly unknown[] {
   return publicAttributeNames.map((name) => link[name]);
 }
@@ -103,9 +144,9 @@ function isExclusive({ hasPassword, passwordHash, maxVisits }: ImportedLink): bo
 
 /** Returns a text that is equal for rows whose visitors would get the same responses. */
 export function behaviorOf(link: ImportedLink): string {
-  const { url = '', disabled, blocked, hasPassword, passwordHash } = link;
-  const state = [URL.canParse(url) ? new URL(url).href : url, disabled, blocked, hasPassword, passwordHash];
-  return JSON.stringify([...state, ...options.map((name) => link[name])].map((value) => value ?? 0));
+  const { disabled, blocked, hasPassword, passwordHash } = link;
+  const state = [normalizedUrl(link), disabled, blocked, hasPassword, passwordHash];
+  return JSON.stringify([...state, ...behaviorNames.map((name) => link[name])].map((value) => value || 0));
 }
 
 /** Identifies the cells that the link does not store. Derived codes depend on it, so it must never change. */

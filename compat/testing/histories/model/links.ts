@@ -24,6 +24,8 @@ export interface Link {
   entry?: Entry | undefined;
   /** Stays set until a step lifts the block, whatever the export says. */
   isBlocked: boolean;
+  /** Set once a step has turned its confirmation on or off. */
+  hasChosenConfirmation?: boolean;
   /** For an alias, the target that it had when that target was blocked. */
   blockedWith?: Link | undefined;
   /** Set if its destination is on one of the cluster's hosts, and a step has said or requested that. */

@@ -99,6 +99,35 @@ async function repeatCreate(turn: Turn): Promise<void> {
   turn.world.require(body.code === code, `a repeated create has returned ${body.code} instead of ${code}`);
 }
 
+/** Repeats a create with another field. Only a link that redirects, and has that field, may be returned. */
+async function varyCreate(turn: Turn): Promise<void> {
+  const link = turn.link((one) => exists(one) && one.fields.externalId !== undefined);
+  const { url, creatorId, externalId = '' } = link.fields;
+  const domain = domainOf(link.code);
+  const { body, flags } = turn.option<Edit>('with', {
+    tag: { body: { tags: [tag] }, flags: ['--tag', tag] },
+    otherTag: { body: { tags: ['other'] }, flags: ['--tag', 'other'] },
+    card: { body: { cardTitle: 'Menu' }, flags: ['--card-title', 'Menu'] },
+    password: { body: { password: 'another' }, flags: ['--password', 'another'] },
+  });
+  const result = await turn.attempt({
+    createLink: { body: { ...body, url, creatorId, externalId, domain } },
+    'shortlink link create': [
+      url,
+      '--creator-id',
+      creatorId,
+      '--external-id',
+      externalId,
+      '--domain',
+      domain,
+      ...flags,
+    ],
+  });
+  const hasField = body.tags?.every((one) => link.fields.tags?.includes(one)) === true;
+  const isSuitable = hasField && turn.world.links.isOpen(link, turn.world.nowMs);
+  turn.world.require(!result.isAccepted || isSuitable, `a create has returned ${link.code}, which does something else`);
+}
+
 async function changeId(turn: Turn): Promise<void> {
   const link = turn.link(exists);
   const externalId = turn.choose('id', [...externalIds, 'none']).replace('none', '');
@@ -151,9 +180,25 @@ async function setOption(turn: Turn): Promise<void> {
     rule: { body: { rules: [{ languages: ['de'], url }] }, flags: ['--rule', `language=de ${url}`] },
     password: { body: { password: 'open sesame' }, flags: ['--password', 'open sesame'] },
     confirmVisit: { body: { confirmVisit: true }, flags: ['--confirm-visit'] },
-    maxVisits: { body: { maxVisits: 1 }, flags: ['--max-visits', '1'] },
+    maxVisits: { body: { maxVisits: 1, confirmVisit: false }, flags: ['--max-visits', '1', '--no-confirm-visit'] },
   });
   await update(turn, link, edit);
+  if (edit.body.confirmVisit !== undefined) link.hasChosenConfirmation = true;
+}
+
+/** Adds a visit limit, and may remove it again. */
+async function limitVisits(turn: Turn): Promise<void> {
+  const link = turn.link((one) => exists(one) && one.hasChosenConfirmation !== true && !one.fields.maxVisits);
+  const { code } = link;
+  turn.onlyIf(link.fields.confirmVisit !== true);
+  for (const maxVisits of turn.flag('undo') ? [1000, null] : [1000]) {
+    const { body } = await turn.send({
+      updateLink: { code, body: { maxVisits } },
+      'shortlink link update': [code, '--max-visits', String(maxVisits ?? '')],
+    });
+    const follows = (body.confirmVisit === true) === (maxVisits !== null);
+    turn.world.require(follows, `the confirmation of ${code} has not followed its visit limit`);
+  }
 }
 
 async function stopLink(turn: Turn): Promise<void> {
@@ -249,6 +294,8 @@ export const linkSteps = {
   createLink: { weight: 10, run: createLink },
   createWithId: { weight: 3, since: '0.11', run: createWithId },
   repeatCreate: { weight: 1, since: '0.11', run: repeatCreate },
+  varyCreate: { weight: 1, since: 'unreleased', run: varyCreate },
+  limitVisits: { weight: 1, since: 'unreleased', run: limitVisits },
   changeId: { weight: 2, since: '0.11', run: changeId },
   addAlias: { weight: 5, since: '0.8', run: addAlias },
   editLink: { weight: 3, run: editLink },

@@ -10,6 +10,7 @@ const flags: Readonly<Record<Setting, string>> = {
   dateOrder: '--date-order dmy or mdy',
   dropQuery: '--no-forward-query',
   encoding: '--encoding with the encoding of the file',
+  idColumn: '--columns externalId=COLUMN',
   keepStatus: '--keep-status',
   list: '--sheet with its name',
   mergeDomains: '--domain default to merge its links into the default domain',

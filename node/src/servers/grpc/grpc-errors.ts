@@ -14,6 +14,8 @@ import { ageFieldOf } from './values.ts';
 export const kindTrailer = 'shortlink-error-kind';
 export const fieldTrailer = 'shortlink-error-field';
 const reasonTrailer = 'shortlink-error-reason';
+/** Percent-encoded, because a trailer must be ASCII. */
+const linkCodeTrailer = 'shortlink-link-code';
 export const ageTrailer = 'shortlink-age-ms';
 /** Set if a write is committed, but did not reach its acknowledgement level in time. */
 const committedTrailer = 'shortlink-committed';
@@ -41,11 +43,13 @@ export interface CallStatus {
 }
 
 /** Builds the final status of a failed call. */
-export function statusOf({ kind, message, reason, field, ageMs, retryAfterMs, isCommitted }: ServiceError): CallStatus {
+export function statusOf(error: ServiceError): CallStatus {
+  const { kind, message, reason, field, linkCode, ageMs, retryAfterMs, isCommitted } = error;
   const metadata = new Metadata();
   metadata.set(kindTrailer, kind);
   if (reason !== undefined) metadata.set(reasonTrailer, reason);
   if (field !== undefined) metadata.set(fieldTrailer, field);
+  if (linkCode !== undefined) metadata.set(linkCodeTrailer, encodeURI(linkCode));
   if (ageMs !== undefined) metadata.set(ageTrailer, String(Math.ceil(ageMs)));
   if (isCommitted) metadata.set(committedTrailer, 'true');
   if (retryAfterMs !== undefined) metadata.set(pushbackTrailer, String(Math.ceil(retryAfterMs)));
@@ -59,6 +63,7 @@ export function errorMessage({
   message,
   reason,
   field,
+  linkCode = '',
   ageMs,
   isCommitted: committed,
 }: ServiceError): ErrorMessage {
@@ -69,6 +74,7 @@ export function errorMessage({
     message,
     reason: reason ?? '',
     field: field ?? '',
+    linkCode,
     retryable,
     committed,
     ...ageFieldOf(ageMs),

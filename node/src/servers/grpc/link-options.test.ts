@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
+import type { ServiceError } from '@grpc/grpc-js';
 import { serviceClient } from '@shortlink/proto/grpc-service.ts';
 import {
+  CreateLinkRequestSchema,
   DeleteLinkRequestSchema,
   GetLinkRequestSchema,
   LinkAdminService,
@@ -142,4 +144,18 @@ it('a rule has a percent only if one was set, and 0 is rejected', async () => {
   };
   expect((await update(30)).link?.rules.map(({ percent }) => percent)).toEqual([undefined, 30]);
   await expect(update(0)).rejects.toThrow('from 1 to 100');
+});
+
+it('a conflict of external IDs has the code of the link, and the confirmation follows the limit', async () => {
+  const client = serviceClient(LinksService, grpc.client);
+  const link = { url, code: 'menü', externalId: 'order-1' };
+  await client.createLink(create(CreateLinkRequestSchema, { link }), asApp);
+  const limited = await client.updateLink(create(UpdateLinkRequestSchema, { code: 'menü', maxVisits: 1 }), asApp);
+  expect(limited.link?.confirmVisit).toBe(true);
+  const error = (await client
+    .createLink(create(CreateLinkRequestSchema, { link }), asApp)
+    .catch((thrown: unknown) => thrown)) as ServiceError;
+  expect([error.code, error.metadata.get('shortlink-link-code')]).toEqual([status.ALREADY_EXISTS, ['men%C3%BC']]);
+  const clear = create(UpdateLinkRequestSchema, { code: 'menü', clearAttributes: ['max_visits'] });
+  expect((await client.updateLink(clear, asApp)).link?.confirmVisit).toBe(false);
 });

@@ -65,7 +65,8 @@ export function ageHeader(ageMs: number): { readonly age: string } {
 /** Describes the failure of one link or shard of a batch. */
 export function problemOfError(error: ServiceError): Problem {
   const problem = problemOf(error.kind, error.message, error.field);
-  return { ...problem, title: error.title ?? problem.title, ...(error.reason && { reason: error.reason }) };
+  const { title = problem.title, reason, linkCode } = error;
+  return { ...problem, title, ...(reason && { reason }), ...(linkCode && { linkCode }) };
 }
 
 function problemOf(kind: ErrorKind, detail: string, field?: string): Problem {

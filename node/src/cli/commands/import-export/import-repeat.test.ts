@@ -22,7 +22,7 @@ test('an update removes the fields of empty cells, but not those of absent colum
       updated: 1,
       notices: [
         expect.stringContaining('the import overwrites'),
-        'the file changes these fields of existing links: maxVisits (1)',
+        'the file changes these fields of existing links: maxVisits (1), confirmVisit (1)',
       ],
     },
   );

@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-import { expect, onTestFinished, test } from 'vitest';
-import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
-import { runCli } from '../../testing/fake-io.ts';
+import { expect, test } from 'vitest';
+import { adminToken } from '../../../servers/testing/api-fixture.ts';
+import { start as startImports } from '../../testing/import-fixture.ts';
 
 const url = 'https://example.com/';
 const limited = { url, maxVisits: 1 };
+const update = '--on-conflict=update';
 
 async function start() {
-  const api = await startApi();
-  onTestFinished(async () => api.server.close());
+  const api = await startImports(adminToken);
+  const stored = async (code: string) => api.links.get(code, { deadlineMs: Infinity, consistency: 'linearizable' });
   return {
+    ...api,
+    stored,
     post: async (path: string, body: object, headers: Record<string, string> = {}) =>
       api.request('POST', `/api/v1/${path}`, { body, headers, token: adminToken }),
-    cli: async (...argv: string[]) => runCli(argv, { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken }),
+    patch: async (code: string, body: object) =>
+      api.request('PATCH', `/api/v1/links/${code}`, { body, token: adminToken }),
     confirms: async (...codes: string[]) =>
-      Promise.all(
-        codes.map(
-          async (code) =>
-            (await api.links.get(code, { deadlineMs: Infinity, consistency: 'linearizable' })).confirmVisit === true,
-        ),
-      ),
+      Promise.all(codes.map(async (code) => (await stored(code)).confirmVisit === true)),
   };
 }
 
@@ -33,14 +32,88 @@ test('a new link with a visit limit asks for confirmation, on every route that c
   expect(await confirms('single', 'null', 'batch', 'transaction', 'cli')).toEqual(Array(5).fill(true));
 });
 
-test('the confirmation stays off if it is declined, and in imports and updates', async () => {
-  const { post, cli, confirms } = await start();
-  await post('links', { ...limited, code: 'declined', confirmVisit: false });
-  await cli('link', 'create', url, '--code=cli', '--max-visits=1', '--no-confirm-visit');
+test('the confirmation comes and goes with the limit, on every route that changes links', async () => {
+  const { post, patch, cli, importText, confirms } = await start();
+  const codes = ['api', 'transaction', 'cli', 'import'];
+  await importText(`code,url\n${codes.map((code) => `${code},${url}\n`).join('')}`);
+  for (const maxVisits of [1, 2, null, 3]) {
+    await patch('api', { maxVisits });
+    await post('changes', [{ updateLink: { code: 'transaction', maxVisits } }]);
+    await cli('link', 'update', 'cli', `--max-visits=${maxVisits ?? ''}`);
+    await importText(`code,url,max_visits\nimport,${url},${maxVisits ?? ''}\n`, update);
+    expect(await confirms(...codes)).toEqual(Array(4).fill(maxVisits !== null));
+  }
+});
+
+test.each([true, false])('the choice %s outlasts every change of the limit', async (confirmVisit) => {
+  const { post, patch, confirms } = await start();
+  await post('links', { url, code: 'plain', confirmVisit });
+  await post('links', { ...limited, code: 'limited', confirmVisit });
+  await post('links', { ...limited, code: 'later' });
+  await patch('later', { confirmVisit });
+  const codes = ['plain', 'limited', 'later'];
+  for (const maxVisits of [2, null, 1]) {
+    for (const code of codes) await patch(code, { maxVisits });
+    expect(await confirms(...codes)).toEqual(Array(3).fill(confirmVisit));
+  }
+});
+
+test('null turns the confirmation off, or selects the default if it comes with a limit', async () => {
+  const { post, patch } = await start();
+  await post('links', { ...limited, code: 'a' });
+  expect((await patch('a', { confirmVisit: null })).body).not.toHaveProperty('confirmVisit');
+  await patch('a', { confirmVisit: false });
+  expect((await patch('a', { maxVisits: 2, confirmVisit: null })).body).toMatchObject({ confirmVisit: true });
+  expect((await patch('a', { maxVisits: null, redirectStatus: 301 })).body).toMatchObject({ redirectStatus: 301 });
+});
+
+test('level 12 stores no choice, and its links keep their behavior afterwards', async () => {
+  const { post, patch, shards, stored, confirms } = await start();
+  shards.level = 12;
+  await post('links', { ...limited, code: 'on' });
+  await post('links', { ...limited, code: 'off', confirmVisit: false });
   await post('links:import', { links: [{ ...limited, code: 'imported' }] });
-  await post('links', { url, code: 'updated', maxVisits: null });
-  await cli('link', 'update', 'updated', '--max-visits=1');
-  expect(await confirms('declined', 'cli', 'imported', 'updated')).toEqual(Array(4).fill(false));
+  await patch('on', { maxVisits: 2 });
+  await patch('off', { confirmVisit: false });
+  for (const code of ['on', 'off', 'imported']) expect(await stored(code)).not.toHaveProperty('confirmChoice');
+  shards.level = 13;
+  await patch('on', { maxVisits: null });
+  await patch('off', { maxVisits: 5 });
+  expect(await confirms('on', 'off', 'imported')).toEqual([true, false, true]);
+});
+
+test.each([
+  ['a guest list', `code,url,max_visits\na,${url},1\n`, true],
+  ['an empty cell', `code,url,max_visits,confirm_visit\na,${url},1,\n`, true],
+  ['a cell that declines', `code,url,max_visits,confirm_visit\na,${url},1,no\n`, false],
+  ['a link that already existed', `code,url,max_visits,created_at\na,${url},1,2020-01-02\n`, false],
+  ["another product's link", `Bitlink,Long URL,max_visits\nbit.ly/a,${url},1\n`, false],
+])('an import of %s can be repeated', async (_, file, expected) => {
+  const { report, confirms } = await start();
+  expect(await report(file, '--domain=default')).toMatchObject({ created: 1 });
+  expect(await report(file, '--domain=default', update)).toMatchObject({ exists: 1 });
+  expect(await confirms('a')).toEqual([expected]);
+});
+
+test('a row without a code finds the link that it got without a confirmation, and leaves it so', async () => {
+  const { post, confirms } = await start();
+  const codeOf = async (row: object, onConflict: string) =>
+    ((await post('links:import', { links: [row], onConflict })).body as { results: [{ code: string }] }).results[0];
+  const { code } = await codeOf({ ...limited, confirmVisit: false }, 'skip');
+  for (const onConflict of ['skip', 'update'])
+    expect(await codeOf(limited, onConflict)).toMatchObject({ status: 'exists', code });
+  const other = await codeOf({ ...limited, title: 'Other' }, 'skip');
+  expect(await confirms(code, other.code)).toEqual([false, true]);
+});
+
+test.each(['csv', 'ndjson'])('a %s export keeps the confirmation on or off', async (format) => {
+  const [source, target] = [await start(), await start()];
+  await source.post('links', { ...limited, code: 'on' });
+  await source.post('links', { ...limited, code: 'off', confirmVisit: false });
+  const file = await source.exported(format);
+  await target.importText(file);
+  expect(await target.confirms('on', 'off')).toEqual([true, false]);
+  expect(await source.report(file, update)).toMatchObject({ exists: 2 });
 });
 
 test('the default is not part of the fingerprint, so a retry finds a link that was created without it', async () => {

@@ -2,6 +2,7 @@
 // Changes a link's URL, expiry, attributes or disabled flag. Only a new expiry revives an expired link.
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { resolveConfirmation } from '@shortlink/common/links/confirmation.ts';
 import { asEdited } from '@shortlink/common/links/import-mark.ts';
 import { hasQueryStatus, statusConflictOf } from '@shortlink/common/links/link-attributes.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
@@ -89,7 +90,7 @@ function apply(context: ApplyContext, command: UpdateLink): CommandResult {
   if (found.kind !== 'changeable') return found;
   if (lacksFormerDestinations(context, command)) return { kind: 'lookAgain' };
   const before = found.link;
-  const after = withAttributeChanges(before, command.attributes);
+  const after = withAttributeChanges(before, resolveConfirmation(before, command.attributes));
   const allowsQuery =
     command.allowsQueryStatus === true || hasQueryStatus(before) || hasQueryStatus(command.attributes);
   const option = statusConflictOf(after, allowsQuery);

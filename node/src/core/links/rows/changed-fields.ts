@@ -2,7 +2,9 @@
 import { apiNameOf, linkAttributeNames } from '@shortlink/common/links/link-attributes.ts';
 import type { Link } from './link.ts';
 
-const reportedAttributes = linkAttributeNames.filter((name) => name !== 'origin' && name !== 'importMark');
+const reportedAttributes = linkAttributeNames.filter(
+  (name) => !['origin', 'importMark', 'confirmChoice'].includes(name),
+);
 
 /** Returns the API names of the fields in which two versions of a link differ. */
 export function changedFields(link: Link, before = link): string[] {

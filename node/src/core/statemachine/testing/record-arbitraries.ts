@@ -44,6 +44,7 @@ export const attributes: fc.Arbitrary<LinkAttributes> = fc.record(
     rules: fc.array(rule, { minLength: 1, maxLength: 2 }),
     importedVisits: limit,
     importMark: fc.constantFrom(1, 2, 3),
+    confirmChoice: fc.constantFrom(1, 2),
     resetRevision: fc.constantFrom(2, 2 ** 50),
     blockCause: name,
     urlTemplate: text,

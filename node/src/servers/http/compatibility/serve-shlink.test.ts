@@ -234,3 +234,25 @@ test('deleting the visits of a short URL resets its clicks', async () => {
   expect((await shlink('GET', '/short-urls/a/b')).body).toMatchObject({ visitsSummary: { total: 0 } });
   expect(await shlink('DELETE', '/short-urls/none/visits')).toMatchObject(problem(404, 'short-url-not-found'));
 });
+
+test('a visit limit that is added later brings no confirmation, and removes none', async () => {
+  const { shlink, api } = await startCompatibleApi();
+  await shlink('POST', '/short-urls', { longUrl, customSlug: 'later' });
+  await api.links.create({ url: longUrl, code: 'native', maxVisits: 1 }, { deadlineMs: Infinity });
+  const limit = async (code: string, maxVisits: number | null) => {
+    await shlink('PATCH', `/short-urls/${code}`, { maxVisits });
+    const link = await api.links.get(code, { deadlineMs: Infinity, consistency: 'linearizable' });
+    return [link.maxVisits, link.confirmVisit];
+  };
+  expect(await limit('later', 2)).toEqual([2, undefined]);
+  expect(await limit('native', 2)).toEqual([2, true]);
+  expect(await limit('native', null)).toEqual([undefined, undefined]);
+});
+
+test('a duplicate is found although it has a card, which the API cannot state', async () => {
+  const { shlink, api } = await startCompatibleApi();
+  const body = { longUrl, customSlug: 'card', findIfExists: true };
+  await shlink('POST', '/short-urls', body);
+  await api.links.update('card', { cardTitle: 'Red shoes' }, { deadlineMs: Infinity });
+  expect(await shlink('POST', '/short-urls', body)).toMatchObject({ status: 200, body: { shortCode: 'card' } });
+});

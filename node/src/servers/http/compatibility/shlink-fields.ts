@@ -77,7 +77,7 @@ export async function newLinkOf(
     ...changes,
     forwardQuery: changes['forwardQuery'] ?? true,
     // Shlink redirects at once, also if the link has a visit limit.
-    confirmVisit: false,
+    confirmVisit: isSet(changes['maxVisits']) ? false : null,
     code,
     codeLength: slug === undefined ? scalarOf(fields['shortCodeLength']) : undefined,
     domain: domain === defaultDomain ? undefined : domain,

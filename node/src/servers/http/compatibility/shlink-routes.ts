@@ -171,7 +171,8 @@ async function edit(request: ShlinkRequest): Promise<ApiResponse> {
     expiresAt: await expiryOfEdit(exchange, code, given['expiresAt']),
   };
   if (Object.values(changes).every((value) => value === undefined)) return get(request);
-  const { value } = await exchange.call('updateLink', { code }, changes, { write: { allowsPastExpiry: true } });
+  const write = { allowsPastExpiry: true, limitsWithoutConfirmation: true };
+  const { value } = await exchange.call('updateLink', { code }, changes, { write });
   exchange.warn(value.warnings);
   return json(shortUrlJson(exchange, { ...value, clicks }));
 }

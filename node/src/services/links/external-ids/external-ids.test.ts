@@ -71,22 +71,6 @@ describe('a create', () => {
     expect(new Set([first, ...others].map(({ code }) => code)).size).toBe(3);
   });
 
-  test.each([{ url: `${url}other` }, { code: 'other' }])('conflicts with %j', async (fields) => {
-    await create();
-    await expect(create(fields)).rejects.toMatchObject(conflict);
-    expect(await codesOf()).toHaveLength(1);
-  });
-
-  test('warns if the first link has other options, or has expired', async () => {
-    const { code } = await create({ expiresAtMs: shards.nowMs + 1000 });
-    shards.nowMs += 2000;
-    expect(await create({ maxVisits: 1, confirmVisit: false })).toMatchObject({
-      code,
-      warnings: [expect.stringContaining('has expired'), expect.stringContaining('expiresAt, maxVisits')],
-    });
-    expect(await find()).toBe(code);
-  });
-
   test.each([undefined, 'custom'])('makes one link for concurrent requests with the code %s', async (code) => {
     const results = await Promise.all(Array.from({ length: 8 }, async () => create({ code }, newNode())));
     expect(results.filter(({ reused }) => reused !== true)).toHaveLength(1);

@@ -18,8 +18,8 @@ export function hasExternalId<T extends Pick<Link, 'externalId'>>(link: T): link
 }
 
 /** The message omits the other link's code, because a caller that may write cannot always read. */
-export function idInUse(externalId: string, detail = 'change or delete that link first'): ServiceError {
-  const message = `another link of the same owner has the external ID "${externalId}"; ${detail}`;
+export function idInUse(externalId: string): ServiceError {
+  const message = `another link of the same owner has the external ID "${externalId}"; change or delete that link first`;
   return new ServiceError('conflict', message, { field: 'externalId' });
 }
 

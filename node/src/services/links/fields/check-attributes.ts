@@ -3,6 +3,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
+import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import {
   apiNameOf,
   attributeNamesIn,
@@ -64,6 +65,15 @@ export function pathOptionsProblem(code = '', options: PathOptions = {}): Servic
   const other = joinCode(path.replaceAll('/', '-'), domain);
   const message = `${field} has no effect, because the code contains a slash; use a code such as "${other}"`;
   return new ServiceError('invalid', message, { field });
+}
+
+/** An alias counts only the visits that its own rules or template take. It passes the others on to its target. */
+export function aliasOptionsProblem(url: string | undefined, options: LinkAttributes = {}): ServiceError | undefined {
+  if (!isAliasUrl(url) || options.reportClicks !== true) return undefined;
+  if ((options.rules ?? options.urlTemplate) !== undefined) return undefined;
+  const message =
+    'reportClicks has no effect on an alias, because its target counts the clicks; set it only on the target';
+  return new ServiceError('invalid', message, { field: 'reportClicks' });
 }
 
 /** A link that exists, here or in an imported file, may lead to another short URL, and its code may be printed. */

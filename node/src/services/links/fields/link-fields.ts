@@ -13,6 +13,8 @@ import type { PasswordChange } from './passwords.ts';
 export interface CompatibleWrite {
   /** A past expiry ends the link at once, instead of being invalid. */
   readonly allowsPastExpiry?: boolean | undefined;
+  /** An update that adds a visit limit does not add the confirmation page. */
+  readonly limitsWithoutConfirmation?: boolean | undefined;
   readonly reuseRules?: ReuseRules | undefined;
 }
 
@@ -33,7 +35,7 @@ export interface NewLink extends LinkAttributeChanges, PasswordChange, Compatibl
   readonly codeLength?: number | undefined;
   readonly expiresAtMs?: number | undefined;
   readonly creatorId?: string | undefined;
-  /** Returns the creator's live link with the same domain, destination, expiry and options, if there is one. */
+  /** Returns the creator's live link with the same domain that does what this request asks for, if there is one. */
   readonly reuse?: boolean | undefined;
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares a row with the link that has its code, and plans the update if the import may change that link.
 import { defined } from '@shortlink/common/assert.ts';
+import { followsLimit } from '@shortlink/common/links/confirmation.ts';
+import { wasImported } from '@shortlink/common/links/import-mark.ts';
 import {
   apiNameOf,
   attributeLister,
@@ -155,8 +157,8 @@ function compared(row: LiveRow, { code, link, removal }: KnownLink, options: Imp
   // A restriction that was added here needs no attention.
   const isEdited = !isStrict && all.length > 0 && localEditOf(row, link, removal) !== undefined;
   const matters = (name: string): boolean => !isEdited || !lacksRestriction(row.link, name);
-  // Neither does a tag that was removed here, or a card that was added.
-  const needsUpdate = (name: string): boolean => matters(name) && !(isEdited && isDescriptionEdit(row.link, name));
+  // Neither does a tag that was removed from an imported link.
+  const needsUpdate = (name: string): boolean => matters(name) && !(name === 'tags' && isEdited && wasImported(link));
   if (unmet.some(needsUpdate)) return { status: 'conflict', code, message: unchanged(all), differences: unmet };
   const noted = all.filter(matters);
   return withNotes(
@@ -164,10 +166,6 @@ function compared(row: LiveRow, { code, link, removal }: KnownLink, options: Imp
     noted.length > 0 ? unchanged(noted) : undefined,
     ignoredTotal(row, link),
   );
-}
-
-function isDescriptionEdit(link: Link, name: string): boolean {
-  return name === 'tags' || publicAttributeNames.some((one) => one === name && link[one] === undefined);
 }
 
 function lacksRestriction(link: Link, name: string): boolean {
@@ -217,7 +215,11 @@ export function differencesOf(row: LiveRow, link: Link): readonly string[] {
 }
 
 /** Completes the row with what only the existing link can show. */
-function describedLink({ link, given }: LiveRow, existing: Link): Link {
+function describedLink(row: LiveRow, existing: Link): Link {
+  const { given } = row;
+  // A row that leaves the confirmation to the default also describes a limited link without one.
+  const isOpen = confirmsByDefault(row) && existing.maxVisits !== undefined;
+  const link = isOpen ? { ...row.link, confirmVisit: existing.confirmVisit } : row.link;
   if (!lacksHash(given)) return link;
   const { passwordHash } = existing;
   // A stored link of such a row may be only disabled.
@@ -225,6 +227,10 @@ function describedLink({ link, given }: LiveRow, existing: Link): Link {
   // A row whose password is unknown is imported as disabled, but also describes a link that has since got a password.
   if (passwordHash === unknownPasswordHash && existing.disabled) return link;
   return { ...link, passwordHash, disabled: given.disabled === true || given.blocked === true };
+}
+
+function confirmsByDefault({ link, given }: LiveRow): boolean {
+  return link.confirmVisit === true && given.confirmVisit !== true;
 }
 
 function otherDifferences(a: Link, b: Link): readonly string[] {
@@ -250,9 +256,17 @@ function updatedLink(row: LiveRow, link: Link, creatorId: string): Link {
   const stated: Record<string, AttributeValue | undefined> = {};
   for (const name of given.source?.emptyFields === undefined ? updatedAttributesIn(given) : updatedAttributes)
     if (states(name, apiNameOf(name))) stated[name] = described[name];
+  const togglesLimit = states('maxVisits') && (described.maxVisits === undefined) !== (link.maxVisits === undefined);
+  const takesConfirmation =
+    states('confirmVisit') && !confirmsByDefault(row)
+      ? togglesLimit || described.confirmVisit !== link.confirmVisit
+      : togglesLimit && followsLimit(link);
+  const { confirmVisit, confirmChoice } = takesConfirmation ? row.link : link;
   return {
     ...link,
     ...stated,
+    confirmVisit,
+    confirmChoice,
     ...(keepsCounts && { importedVisits: link.importedVisits }),
     url: described.url,
     creatorId,

@@ -418,11 +418,13 @@ describe('the comparison of a row with its link', () => {
     },
   );
 
-  test('accepts a card that was added here, and a tag that was removed here', async () => {
+  test('accepts a tag that was removed here, but not a link from elsewhere without it', async () => {
     const row = { url, tags: ['old'] };
     const code = await codeOf(row);
-    await links.update(code, { tags: [], cardTitle: 'New' }, options);
-    expect(await one(row)).toMatchObject({ ...result('exists', 'cardTitle, tags'), code });
+    await links.update(code, { tags: [] }, options);
+    expect(await one(row)).toMatchObject({ ...result('exists', 'tags'), code });
+    await links.create({ url, code: 'native' }, options);
+    expect(await one({ ...row, code: 'native' })).toMatchObject({ status: 'conflict', differences: ['tags'] });
   });
 
   test('gives each card a link, and finds it again', async () => {

@@ -18,7 +18,7 @@ import type { ReuseContext } from '../write/reuse-links.ts';
 import { checkDeletion, checkReplacement, creationErrors } from '../write/write-rules.ts';
 import { withNotes } from './import-plan.ts';
 import type { ImportOptions, ImportResult, Plan } from './import-plan.ts';
-import { candidateOf } from './imported-link.ts';
+import { candidateOf, existedBefore } from './imported-link.ts';
 import type { Candidate, ImportedLink } from './imported-link.ts';
 import { planImport } from './plan-import.ts';
 import type { Row } from './plan-import.ts';
@@ -130,6 +130,7 @@ async function permitted(context: CreateContext, plans: readonly Plan[], options
       link: { code, url: state?.url, creatorId: state?.creatorId ?? actor?.creatorId, attributes: state },
       actor,
       isImport: true,
+      existed: create !== undefined && existedBefore(create.given),
       mayPrecedeTarget: options.dryRun === true || create?.removal !== undefined,
     };
   });

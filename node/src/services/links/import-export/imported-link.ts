@@ -2,12 +2,14 @@
 // Validates one row of an import, and converts it to the stored form.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { confirmationOfNew } from '@shortlink/common/links/confirmation.ts';
 import { defaultDomain, joinCode, splitCode } from '@shortlink/common/links/domains.ts';
 import { attributesOf } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/links/link-attributes.ts';
 import { encodeOrigin } from '@shortlink/common/links/link-origin.ts';
 import type { LinkOrigin } from '@shortlink/common/links/link-origin.ts';
 import { looksLikeUser } from '@shortlink/common/people/user-ids.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ImportLink } from '../../../core/links/commands/import-link.ts';
 import { withBlock } from '../../../core/links/rows/blocked-link.ts';
 import { isRemoval } from '../../../core/links/rows/link-history.ts';
@@ -15,6 +17,7 @@ import type { LinkAction, LinkVersion } from '../../../core/links/rows/link-hist
 import { expiredUrlOf } from '../../../core/links/rows/link-row.ts';
 import type { DeadReason, Link } from '../../../core/links/rows/link.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { checkLinkUrl, checkUrl } from '../fields/allowed-urls.ts';
 import { checkAttributes, policyForExisting } from '../fields/check-attributes.ts';
@@ -27,7 +30,10 @@ import type { CreateContext } from '../write/new-links.ts';
 import { fitDescriptions, truncated } from './fit-descriptions.ts';
 
 /** The fields that differ between the versions of a link. */
-export interface ImportedState extends Omit<LinkAttributeChanges, 'origin' | 'importMark' | 'resetRevision' | 'block'> {
+export interface ImportedState extends Omit<
+  LinkAttributeChanges,
+  'origin' | 'importMark' | 'resetRevision' | 'confirmChoice' | 'block'
+> {
   readonly url?: string | undefined;
   readonly expiresAtMs?: number | undefined;
   readonly disabled?: boolean | undefined;
@@ -98,8 +104,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   const creatorId = row.creatorId ?? caller.defaultCreatorId ?? caller.actor?.creatorId ?? anonymousCreatorId;
   checkCreatorId(creatorId);
   const whole = { ...row, ...fitDescriptions(row, warnings), creatorId, origin: encodeOrigin(row) };
-  const link =
-    row.removalReason === undefined ? withBlock(linkOf(context, whole, whole), row.blocked === true) : undefined;
+  const link = row.removalReason === undefined ? currentLinkOf(context, whole) : undefined;
   if (link?.expiresAtMs !== undefined && !isExpired) checkExpiry(link.expiresAtMs, nowMs);
   if (link !== undefined && lacksHash(row)) warnings.push(lostPassword);
   const removal = link && !isExpired ? undefined : removalOf(context, row, link);
@@ -118,6 +123,18 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
 
 function isNamed({ code, externalId }: ImportedLink): boolean {
   return (code ?? externalId) !== undefined;
+}
+
+/** Whether the row is a copy of a link whose short URL may be in use, and which must therefore behave as before. */
+export function existedBefore({ code, createdAtMs }: ImportedLink): boolean {
+  return code !== undefined && createdAtMs !== undefined;
+}
+
+function currentLinkOf(context: CreateContext, row: WholeRow): Link {
+  const link = withBlock(linkOf(context, row, row), row.blocked === true);
+  if (existedBefore(row) && row.confirmVisit === undefined) return link;
+  const implied = confirmationOfNew(row, levelOf(currentMap(context.shards)));
+  return implied === undefined ? link : { ...link, ...implied };
 }
 
 /** Gives an expired link its fields and its owner, unless the row only reserves a code. */

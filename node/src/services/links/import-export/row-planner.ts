@@ -102,6 +102,10 @@ export class RowPlanner {
     const obstacle = exclusiveOption(row.link) ?? (row.link.disabled ? 'a disabled link' : undefined);
     const reusable = reuse && obstacle === undefined ? this.#reusable(row, own.length > 0) : undefined;
     const found = this.#best(row, [...own, ...(reusable?.used ?? [])]);
+    if (!reuse && wouldShareLink(row)) {
+      const message = 'an earlier row differs only in cells that do not identify a link, so both would share one';
+      return { status: 'conflict', code: found?.code, reason: 'sharedLink', message };
+    }
     if (found !== undefined) {
       const plan = this.#existing(row, found);
       const how = own.includes(found) ? note : `the link to ${row.link.url} was reused`;
@@ -251,6 +255,12 @@ export class RowPlanner {
     const holder = this.#claims.get(code)?.holder ?? holders.get(code);
     return holder && { ...holder, code };
   }
+}
+
+/** Whether an earlier row of the file has the same derived codes, although it may be meant for another recipient. */
+function wouldShareLink(row: LiveRow): boolean {
+  const { isRepeat, key } = row.given.source ?? {};
+  return isRepeat === true && key !== undefined && (row.code ?? row.link.externalId) === undefined && !isExclusive(row);
 }
 
 function wasChanged({ revision, createRevision }: Link): boolean {

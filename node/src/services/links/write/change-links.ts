@@ -3,14 +3,17 @@
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { confirmationOfUpdate } from '@shortlink/common/links/confirmation.ts';
 import { publicAttributeNames, settableOptionNames } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/links/link-attributes.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { DeleteLink } from '../../../core/links/commands/delete-link.ts';
 import { linkExtension } from '../../../core/links/commands/link-extension.ts';
 import type { LinkExtension } from '../../../core/links/commands/link-extension.ts';
 import type { UpdateLink } from '../../../core/links/commands/update-link.ts';
 import { checkRevision } from '../../shared/check-revision.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
+import { currentMap } from '../../shared/find-shard.ts';
 import { requestDedup, writeOptionalNumber, writeOptionalText } from '../../shared/idempotency-keys.ts';
 import type { Keyed } from '../../shared/idempotency-keys.ts';
 import { checkLinkUrl } from '../fields/allowed-urls.ts';
@@ -21,7 +24,7 @@ import type { CompatibleWrite, OwnerRestriction } from '../fields/link-fields.ts
 import type { PasswordChange } from '../fields/passwords.ts';
 import type { CreateContext } from './new-links.ts';
 
-export interface LinkChanges extends LinkAttributeChanges, PasswordChange, Pick<CompatibleWrite, 'allowsPastExpiry'> {
+export interface LinkChanges extends LinkAttributeChanges, PasswordChange, Omit<CompatibleWrite, 'reuseRules'> {
   readonly url?: string | undefined;
   /** Null removes the expiry; undefined leaves it as it is. */
   readonly expiresAtMs?: number | null | undefined;
@@ -62,7 +65,21 @@ export function updateCommand(
   const dedup = requestDedup(context, options, withExtension(canonical, extension));
   const { redirectStatus, forwardQuery } = extension.attributes ?? {};
   const mayCombine = (redirectStatus ?? forwardQuery) !== undefined;
-  const command = { type: 'updateLink', dedup, code, url, expiresAtMs, disabled, ifRevision, ...extension } as const;
+  const keepsConfirmation = changes.limitsWithoutConfirmation === true && Boolean(changes.maxVisits);
+  // These depend on the feature level, so the fingerprint excludes them.
+  const implied = keepsConfirmation ? undefined : confirmationOfUpdate(changes, levelOf(currentMap(context.shards)));
+  const all = attributes && { ...attributes, ...implied };
+  const command = {
+    type: 'updateLink',
+    dedup,
+    code,
+    url,
+    expiresAtMs,
+    disabled,
+    ifRevision,
+    ...extension,
+    attributes: all,
+  } as const;
   return mayCombine ? { ...command, allowsQueryStatus: true } : command;
 }
 

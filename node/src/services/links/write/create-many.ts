@@ -82,8 +82,9 @@ export function newCreateMany(dependencies: FinderDependencies, policy: LinkPoli
         const link = await withPasswordHash(context, requested, request, `${row ?? 0} ${requested.url}`).catch(
           (error: unknown) => settle(index, { ok: false, error: asServiceError(error) }),
         );
-        if (link !== undefined)
-          await createAll(context, [{ index, request: { ...request, link } }], { deadlineMs }, settle);
+        if (link === undefined) return;
+        const hashed = { ...request, link, password: requested.password ?? undefined };
+        await createAll(context, [{ index, request: hashed }], { deadlineMs }, settle);
       });
     const others = protectedLinks.length === 0 ? all : all.filter(({ request }) => request.link.password === undefined);
     await Promise.all([createAll(context, others, { deadlineMs }, settle), ...protectedLinks]);
@@ -132,7 +133,7 @@ async function createAll(
 function checkRequests(context: CreateContext, requests: IndexedRequests, settle: Settle): CheckedRequest[] {
   const checked: CheckedRequest[] = [];
   for (const { index, request } of requests) {
-    const { link: requested, idempotencyKey, near, row = 0, actor } = request;
+    const { link: requested, idempotencyKey, near, row = 0, actor, password } = request;
     try {
       // Throws if the cluster has not formed yet.
       currentMap(context.shards);
@@ -145,7 +146,7 @@ function checkRequests(context: CreateContext, requests: IndexedRequests, settle
         if (create.generated)
           create = idempotencyKey === undefined ? routedFreely(context, create) : routedByKey(context, create, near);
         const command = { ...create, actors: actorsOf([actor]) };
-        checked.push({ index, link, actor, command });
+        checked.push({ index, link, actor, command, password });
       }
     } catch (error) {
       settle(index, { ok: false, error: asServiceError(error) });

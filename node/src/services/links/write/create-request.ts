@@ -20,6 +20,8 @@ export interface CreateRequest {
   /** The link's index in the client's batch. Undefined for a single create. */
   readonly row?: number | undefined;
   readonly actor?: Caller | undefined;
+  /** Set once `link` has the hash of this password instead. Only the password can be compared with another hash. */
+  readonly password?: string | undefined;
 }
 
 export type CreateOutcome =
@@ -43,6 +45,7 @@ export interface IndexedLink {
 
 export interface LinkWithCommand extends IndexedLink {
   readonly command: CreateLink & WithActors;
+  readonly password?: CreateRequest['password'];
 }
 
 /** A link without its own command shares a `createLinks` command with others. */

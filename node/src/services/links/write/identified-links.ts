@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Completes the creates that have an external ID: returns the links that exist, and creates the others.
+// Completes the creates that have an external ID: creates the links that do not exist, and leaves the others to
+// `repeated-create.ts`.
 //
 // The first request stores a random code in the ID's record. Concurrent requests, and those after a crash, use that code
 // too, and its shard lets only one of them create the link. The others look again, and find it.
@@ -11,19 +12,32 @@ import type { CreateLink } from '../../../core/links/commands/create-link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { claimPending, idInUse, unscannedError } from '../external-ids/id-claims.ts';
+import { claimPending, unscannedError } from '../external-ids/id-claims.ts';
 import { claimMs, recordIdOf, useIdRecords } from '../external-ids/id-records.ts';
 import type { IdRecord, KeptLink, OwnedId } from '../external-ids/id-records.ts';
-import { visibleDifferences } from '../reuse/link-identity.ts';
-import type { CheckedRequest, CreateCall, CreateOutcome, LinkWithCommand, Settle } from './create-request.ts';
+import type { CheckedRequest, CreateCall, LinkWithCommand, Settle } from './create-request.ts';
 import { routedFreely } from './create-routing.ts';
-import { withWarnings } from './link-warnings.ts';
 import { codesExhausted, drawnCode } from './new-aliases.ts';
 import type { CreateContext } from './new-links.ts';
 import { proposeLinks } from './propose-links.ts';
+import { repeatedCreate } from './repeated-create.ts';
 import { withChosenCode } from './reuse-links.ts';
 
 type Item = OwnedId & { readonly request: LinkWithCommand };
+
+type Step =
+  | { readonly kind: 'exists'; readonly existing: KeptLink }
+  /** The request to propose once the record is stored. */
+  | { readonly kind: 'create'; readonly request: CheckedRequest }
+  /** An earlier request of this round creates a link with the ID, with which the next round compares this one. */
+  | { readonly kind: 'wait' }
+  | { readonly kind: 'failed'; readonly error: ServiceError };
+
+interface Round extends CallOptions {
+  readonly unscanned: ServiceError | undefined;
+  /** The records whose links this round creates. */
+  readonly claimed: Set<IdRecord>;
+}
 
 export function isIdentified(request: CheckedRequest): request is LinkWithCommand {
   return request.link.attributes?.externalId !== undefined;
@@ -50,51 +64,69 @@ async function complete(context: CreateContext, items: readonly Item[], call: Cr
   const unscanned = await unscannedError(context, options).catch(asServiceError);
   let open = items;
   for (let round = 0; open.length > 0; round++) {
+    const state = { ...options, unscanned, claimed: new Set<IdRecord>() };
     const steps = await useIdRecords(context, open, options, (record, item) =>
-      round === codeDrawsMax ? failed(codesExhausted()) : nextStep(context, record, item, { ...options, unscanned }),
+      round === codeDrawsMax ? failed(codesExhausted()) : nextStep(context, record, item, state),
     ).catch((error: unknown) => open.map(() => failed(asServiceError(error))));
     const creates: CheckedRequest[] = [];
+    const repeats: Promise<void>[] = [];
     const mayRetry = new Set<number>();
+    const remaining = new Set<number>();
+    const map = currentMap(context.shards);
     for (const [i, item] of open.entries()) {
       const { index, link, actor } = item.request;
       const step = defined(steps[i], 'step of a create');
-      const codes = [recordIdOf(context, item), ...('ok' in step && step.ok ? [step.link.code] : [])];
       // A retry writes nothing, but must still wait for its acknowledgement level.
-      for (const code of codes) actor?.writtenShards?.add(shardOfCode(currentMap(context.shards), code));
-      if ('ok' in step) settle(index, step);
-      else creates.push(step);
+      actor?.writtenShards?.add(shardOfCode(map, recordIdOf(context, item)));
+      if (step.kind === 'failed') settle(index, { ok: false, error: step.error });
+      else if (step.kind === 'create') creates.push(step.request);
+      else if (step.kind === 'wait') remaining.add(index);
+      else repeats.push(settleRepeat(context, item.request, step.existing, call));
       if (link.code === undefined || round === 0) mayRetry.add(index);
     }
-    const lost = new Set<number>();
     const settleUnlessLost: Settle = (index, outcome) => {
-      if (!outcome.ok && outcome.error.kind === 'conflict' && mayRetry.has(index)) lost.add(index);
+      if (!outcome.ok && outcome.error.kind === 'conflict' && mayRetry.has(index)) remaining.add(index);
       else settle(index, outcome);
     };
-    await proposeLinks(context, creates, { options, settle: settleUnlessLost });
-    open = open.filter(({ request }) => lost.has(request.index));
+    await Promise.all([proposeLinks(context, creates, { options, settle: settleUnlessLost }), ...repeats]);
+    open = open.filter(({ request }) => remaining.has(request.index));
   }
 }
 
-/** Returns the request's outcome, or the create to propose once the record is stored. */
+async function settleRepeat(
+  context: CreateContext,
+  request: LinkWithCommand,
+  existing: KeptLink,
+  { options, settle }: CreateCall,
+): Promise<void> {
+  request.actor?.writtenShards?.add(shardOfCode(currentMap(context.shards), existing.link.code));
+  await repeatedCreate(context, request, existing, options).then(
+    (link) => settle(request.index, { ok: true, link }),
+    (error: unknown) => settle(request.index, { ok: false, error: asServiceError(error) }),
+  );
+}
+
 function nextStep(
   context: CreateContext,
   record: IdRecord,
   { request, externalId }: Item,
-  { unscanned, ...options }: CallOptions & { readonly unscanned: ServiceError | undefined },
-): CreateOutcome | CheckedRequest {
+  { unscanned, claimed, ...options }: Round,
+): Step {
   const existing = record.current();
-  if (existing !== undefined) return repeated(context, request.command, existing);
+  if (existing !== undefined) return { kind: 'exists', existing };
   if (unscanned !== undefined) return failed(unscanned);
   const { command } = request;
   const shared = record.unusedCodes().find((code) => fits(code, command));
   const code = command.code ?? shared ?? drawnCode(context, routedFreely(context, anywhere(context, command)));
   if (code === undefined) return failed(codesExhausted());
   const pending = record.pending();
-  if (pending.some((other) => other.code !== code)) return failed(claimPending(externalId));
+  if (pending.some((other) => other.code !== code))
+    return claimed.has(record) ? { kind: 'wait' } : failed(claimPending(externalId));
   const claim = { code, revision: 0, isGenerated: command.generated || undefined };
   const error = pending.length === 0 ? record.add(claim, claimMs(context, options)) : undefined;
   if (error !== undefined) return failed(error);
-  return command.generated ? withChosenCode(context, request, code) : request;
+  claimed.add(record);
+  return { kind: 'create', request: command.generated ? withChosenCode(context, request, code) : request };
 }
 
 /** The shard of the code must not follow from the client's idempotency key, which may be the ID itself. */
@@ -107,25 +139,6 @@ function fits(code: string, { domain, codeLength }: CreateLink): boolean {
   return parts.domain === domain && parts.path.length === codeLength;
 }
 
-function repeated({ policy }: CreateContext, command: CreateLink, { link, removal }: KeptLink): CreateOutcome {
-  const { url, code, domain, expiresAtMs, attributes } = command;
-  const externalId = defined(link.externalId, 'external ID');
-  const isSamePlace = code === undefined ? splitCode(link.code).domain === domain : link.code === code;
-  if (link.url !== url || !isSamePlace) {
-    const field = link.url === url ? (code === undefined ? 'domain' : 'code') : 'destination';
-    return failed(idInUse(externalId, `it has another ${field}, so update it, or use another ID`));
-  }
-  // Each hash has its own salt, so only the presence of a password can be compared.
-  const passwordHash = attributes?.passwordHash && (link.passwordHash ?? attributes.passwordHash);
-  const differences = visibleDifferences(link, { ...attributes, passwordHash, url, expiresAtMs });
-  const warnings = [
-    ...(removal === 'expired' ? ['the link with this external ID has expired'] : []),
-    ...(differences.length > 0 ? [`the existing link differs in ${differences.join(', ')}, and was not changed`] : []),
-    ...(withWarnings(policy, link).warnings ?? []),
-  ];
-  return { ok: true, link: { ...link, reused: true, ...(warnings.length > 0 && { warnings }) } };
-}
-
-function failed(error: ServiceError): CreateOutcome {
-  return { ok: false, error };
+function failed(error: ServiceError): Step {
+  return { kind: 'failed', error };
 }

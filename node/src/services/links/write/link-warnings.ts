@@ -4,7 +4,7 @@
 import { splitWarning } from '@shortlink/common/links/ab-tests.ts';
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
-import { pathOptionsProblem } from '../fields/check-attributes.ts';
+import { aliasOptionsProblem, pathOptionsProblem } from '../fields/check-attributes.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 import { loopWarnings } from '../fields/own-path.ts';
 import { matchesOneCase } from './path-owners.ts';
@@ -23,9 +23,9 @@ const placeholder = /(?:\{|%7B)(?:path|[1-9])(?:\}|%7D)|%s/;
 export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false): SavedLink {
   const { code, urlTemplate, rules = [] } = link;
   const warnings: string[] = [];
-  // Only an imported or older link has this problem. An import keeps it, because its code may be printed.
-  const pathProblem = pathOptionsProblem(code, link);
-  if (pathProblem !== undefined) warnings.push(pathProblem.message);
+  // Only an imported or older link has these problems. An import keeps it, because its code may be printed.
+  for (const problem of [pathOptionsProblem(code, link), aliasOptionsProblem(link.url, link)])
+    if (problem !== undefined) warnings.push(problem.message);
   const destinations = link.expiredUrl === undefined ? [link.url] : [link.url, link.expiredUrl];
   for (const { url } of rules) destinations.push(url);
   warnings.push(

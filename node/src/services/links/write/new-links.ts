@@ -2,9 +2,11 @@
 // Validates new links and builds their create commands.
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { confirmationOfNew } from '@shortlink/common/links/confirmation.ts';
 import { defaultDomain, joinCode } from '@shortlink/common/links/domains.ts';
 import { attributesOf } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { CreateLink } from '../../../core/links/commands/create-link.ts';
 import type { CreateLinks } from '../../../core/links/commands/create-links.ts';
 import { encodeAttributes } from '../../../core/links/rows/attribute-block.ts';
@@ -38,8 +40,8 @@ export interface CreateContext extends AliasDependencies {
 export interface CheckedLink extends Omit<NewLink, LinkAttributeName | 'password'> {
   /** Undefined for a plain link. */
   readonly attributes: LinkAttributes | undefined;
-  /** Set if the link has a visit limit, and the request does not say whether visitors must confirm. */
-  readonly confirmsByDefault: boolean;
+  /** The attributes that the request implies. They depend on the feature level, so no fingerprint includes them. */
+  readonly implied: LinkAttributes | undefined;
   readonly isChecked: true;
 }
 
@@ -68,7 +70,7 @@ export function checkNewLink({ policy, clock, shards }: CreateContext, link: New
   return {
     isChecked: true,
     attributes: attributes && attributesOf(attributes),
-    confirmsByDefault: Boolean(link.maxVisits) && typeof link.confirmVisit !== 'boolean',
+    implied: confirmationOfNew(link, levelOf(currentMap(shards))),
     url,
     code,
     domain: code !== undefined || domain === defaultDomain ? undefined : domain,
@@ -109,7 +111,7 @@ export function createLinkCommand(
     url,
     creatorId: creatorId ?? anonymousCreatorId,
     expiresAtMs,
-    attributes: link.confirmsByDefault ? { ...attributes, confirmVisit: true } : attributes,
+    attributes: link.implied ? { ...attributes, ...link.implied } : attributes,
     reuseDeadCodes: currentMap(shards).policy.reuseDeadCodes,
   };
 }

@@ -90,8 +90,8 @@ function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): U
 }
 
 /** A plain link can share a `createLinks` command. */
-export function isPlain({ code, domain, attributes, url }: CheckedLink): boolean {
-  return (code ?? domain ?? attributes) === undefined && !isAliasUrl(url);
+export function isPlain({ code, domain, attributes, implied, url }: CheckedLink): boolean {
+  return (code ?? domain ?? attributes ?? implied) === undefined && !isAliasUrl(url);
 }
 
 /** Combines links with the same code length into one `createLinks` command per proposal. */

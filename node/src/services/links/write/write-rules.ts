@@ -19,6 +19,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
 import { isAliasUrl, parseLinkUrl } from '@shortlink/common/links/link-aliases.ts';
 import { attributesOf } from '@shortlink/common/links/link-attributes.ts';
+import type { LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
 import { acceptsRemainder } from '@shortlink/common/links/url-template.ts';
 import type { PathOptions } from '@shortlink/common/links/url-template.ts';
 import { userIdOf } from '@shortlink/common/people/user-ids.ts';
@@ -41,7 +42,7 @@ import { asServiceError } from '../../shared/result-errors.ts';
 import { recordAliases } from '../aliases/alias-records.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 import { claimExternalId } from '../external-ids/id-claims.ts';
-import { checkDestinations } from '../fields/check-attributes.ts';
+import { aliasOptionsProblem, checkDestinations } from '../fields/check-attributes.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { pastedCode } from '../visit/pasted-code.ts';
 import { aliasErrors, checkAliasChange, checkBlockedAlias, reuseErrors } from './alias-rules.ts';
@@ -58,11 +59,13 @@ interface Creation extends Pick<Alias, 'mayPrecedeTarget'> {
     readonly domain?: string | undefined;
     readonly url?: string | undefined;
     readonly creatorId?: string | undefined;
-    readonly attributes?: PathOptions | undefined;
+    readonly attributes?: LinkAttributes | undefined;
   };
   readonly actor?: Caller | undefined;
   /** An import copies links, so it does not act for the resources that own them. */
   readonly isImport?: boolean;
+  /** An imported link that already existed keeps an option without effect, because its code may be printed. */
+  readonly existed?: boolean;
 }
 
 interface Writer {
@@ -124,7 +127,7 @@ export async function creationErrors(
 ): Promise<readonly (ServiceError | undefined)[]> {
   const claims = new Map<number, Claim>();
   const aliases = new Map<number, Alias>();
-  const errors = creations.map(({ link, actor, isImport = false, mayPrecedeTarget }, index) => {
+  const errors = creations.map(({ link, actor, isImport = false, existed = false, mayPrecedeTarget }, index) => {
     const { code, attributes = {}, creatorId = anonymousCreatorId } = link;
     const domain = code === undefined ? link.domain : splitCode(code).domain;
     const { isExempt, owns } = writerOf(actor, isImport ? undefined : creatorId);
@@ -135,6 +138,8 @@ export async function creationErrors(
     } catch (error) {
       return asServiceError(error);
     }
+    const problem = existed ? undefined : aliasOptionsProblem(link.url, attributes);
+    if (problem !== undefined) return problem;
     if (owns !== undefined && code !== undefined && relatedCodes(context.policy, code).length > 0)
       claims.set(index, { code, owns, by: 'creation' });
     const parsed = parseLinkUrl(link.url);
@@ -307,6 +312,7 @@ function writerOf(actor: Caller | undefined, creatorId = ''): Writer {
 function dependsOnLink(context: CreateContext, update: UpdateLink, actor: Caller | undefined): boolean {
   if (isBesideOperator(context, actor)) return true;
   const { code, disabled, expiresAtMs, attributes = {} } = update;
+  if (attributes.reportClicks === true) return true;
   if (attributes.externalId || isAliasUrl(update.url) || ruleProblems(attributes.rules ?? []).length > 0) return true;
   // A client must not change these on an alias of a blocked link.
   if (actor !== undefined && (update.url ?? disabled ?? attributes.rules ?? attributes.urlTemplate) !== undefined)
@@ -331,6 +337,8 @@ async function checkChange(context: CreateContext, change: Change, options: Writ
   const { domain } = splitCode(code);
   const { owns } = writer;
   if (before.removal !== 'deleted') checkUndeclaredFields(context, { before: before.link, after }, options.actor);
+  const problem = aliasOptionsProblem(after.url, after);
+  if (problem !== undefined && aliasOptionsProblem(before.link.url, before.link) === undefined) throw problem;
   await checkBlockedAlias(context, { before: before.link, after, endsRemoval, isExempt: writer.isExempt }, options);
   const parsed = parseLinkUrl(after.url);
   if (parsed.kind === 'alias' && (after.url !== before.link.url || endsRemoval))

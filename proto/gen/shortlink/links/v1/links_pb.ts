@@ -357,7 +357,7 @@ export type NewLink = Message<"shortlink.links.v1.NewLink"> & {
   rules: RedirectRule[];
 
   /**
-   * Visitors must press a button first, so that mail scanners cannot use up a limited link. Requires feature level 5.
+   * Visitors must press a button first, so that mail scanners cannot use up a limited link. If unset, it follows max_visits.
    *
    * @generated from field: optional bool confirm_visit = 18;
    */
@@ -392,7 +392,8 @@ export type NewLink = Message<"shortlink.links.v1.NewLink"> & {
   reportClicks?: boolean | undefined;
 
   /**
-   * Your own case-sensitive ID of at most 255 bytes, unique for each owner. A repeated create returns the link that has it.
+   * Your own case-sensitive ID of at most 255 bytes, unique for each owner. A repeated create returns the link that has it,
+   * or a conflict if that link differs or has ended.
    *
    * @generated from field: string external_id = 33;
    */

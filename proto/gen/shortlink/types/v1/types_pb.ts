@@ -16,7 +16,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file shortlink/types/v1/types.proto.
  */
 export const file_shortlink_types_v1_types: GenFile = /*@__PURE__*/
-  fileDesc("Ch5zaG9ydGxpbmsvdHlwZXMvdjEvdHlwZXMucHJvdG8SEnNob3J0bGluay50eXBlcy52MSKhAQoFRXJyb3ISDAoEa2luZBgBIAEoCRIMCgRjb2RlGAIgASgNEg8KB21lc3NhZ2UYAyABKAkSDQoFZmllbGQYBCABKAkSEQoJcmV0cnlhYmxlGAUgASgIEiYKA2FnZRgGIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbhIRCgljb21taXR0ZWQYByABKAgSDgoGcmVhc29uGAggASgJKnYKC0NvbnNpc3RlbmN5EhsKF0NPTlNJU1RFTkNZX1VOU1BFQ0lGSUVEEAASHAoYQ09OU0lTVEVOQ1lfTElORUFSSVpBQkxFEAESFQoRQ09OU0lTVEVOQ1lfU1RBTEUQAhIVChFDT05TSVNURU5DWV9MRUFTRRADYgZwcm90bzM", [file_google_protobuf_duration]);
+  fileDesc("Ch5zaG9ydGxpbmsvdHlwZXMvdjEvdHlwZXMucHJvdG8SEnNob3J0bGluay50eXBlcy52MSK0AQoFRXJyb3ISDAoEa2luZBgBIAEoCRIMCgRjb2RlGAIgASgNEg8KB21lc3NhZ2UYAyABKAkSDQoFZmllbGQYBCABKAkSEQoJcmV0cnlhYmxlGAUgASgIEiYKA2FnZRgGIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbhIRCgljb21taXR0ZWQYByABKAgSDgoGcmVhc29uGAggASgJEhEKCWxpbmtfY29kZRgJIAEoCSp2CgtDb25zaXN0ZW5jeRIbChdDT05TSVNURU5DWV9VTlNQRUNJRklFRBAAEhwKGENPTlNJU1RFTkNZX0xJTkVBUklaQUJMRRABEhUKEUNPTlNJU1RFTkNZX1NUQUxFEAISFQoRQ09OU0lTVEVOQ1lfTEVBU0UQA2IGcHJvdG8z", [file_google_protobuf_duration]);
 
 /**
  * An error for one message on a stream or one row in a batch. Failure of the whole call is reported as a gRPC
@@ -82,6 +82,13 @@ export type Error = Message<"shortlink.types.v1.Error"> & {
    * @generated from field: string reason = 8;
    */
   reason: string;
+
+  /**
+   * The code of the link that has the external ID of a conflicting create.
+   *
+   * @generated from field: string link_code = 9;
+   */
+  linkCode: string;
 };
 
 /**
