@@ -26,6 +26,60 @@ interface DeliberateDifference {
 
 export const deliberateDifferences: readonly DeliberateDifference[] = [
   {
+    step: '`user sign-out` and removal from a SCIM group suspend',
+    histories: [
+      {
+        pattern: /^(?:signOutUser: |reads: listEvents\()/,
+        after: /signOutUser/,
+        example: 'invite; personalKey; signOutUser; inviteAgain',
+      },
+    ],
+  },
+  {
+    step: 'also continues a person of a former provider',
+    histories: [
+      {
+        pattern: /^singleSignOn: (?:getSession\(.*\) userId|.* status): /,
+        after: /changeProvider|banPerson|disable/,
+        diverges: true,
+        example: 'singleSignOn; changeProvider; singleSignOn',
+      },
+    ],
+  },
+  {
+    step: 'A SCIM deactivation outlasts a change',
+    histories: [
+      {
+        pattern: /^changeProvider: listUsers\(.*\.disabled: false → true$/,
+        diverges: true,
+        example: 'singleSignOn; deactivate; changeProvider',
+      },
+    ],
+  },
+  {
+    step: 'A key that was created for a person acts as that person',
+    histories: [{ pattern: /getSession\(.*held-key.*\) name: /, example: 'invite; keyForPerson' }],
+  },
+  {
+    step: '`remainingAccess` also names webhooks',
+    histories: [
+      {
+        pattern: /remaining(?:Access|Keys|WebhookIds)\.length: \d+ → \d+ \(more\)$/,
+        example: 'invite role=admin; serviceKey; serviceKey application=yes; disable',
+      },
+    ],
+  },
+  {
+    step: 'Deleting a person removes them from every team',
+    histories: [
+      {
+        pattern: /listTeams\(.*\.members\.length: \d+ → \d+ \(fewer\)$/,
+        after: /deleteUser/,
+        example: 'singleSignOn; joinTeam; deleteUser',
+      },
+    ],
+  },
+  {
     step: 'no longer puts the links of an unknown host on the default domain',
     results: Object.fromEntries(
       ['bitly', 'shlink', 'dub'].map((name) => [

@@ -950,7 +950,7 @@ export interface Methods {
     /** The address to invite. */
     readonly email: string;
   }, options?: CallOptions) => Promise<Adoptable>;
-  /** Invite an existing user again. Replaces the user’s unused URL. Their sessions and keys stay valid. */
+  /** Invite an existing user again. Replaces the user’s unused URL. Their sessions and keys stay valid, and accepting it ends a suspension. */
   readonly createInvitation: (input: {
     /** The user ID. */
     readonly id: string;
@@ -973,9 +973,9 @@ export interface Methods {
     /** The session ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<void>;
-  /** Sign out on all devices. */
+  /** Sign out on all devices. Your keys stay valid. */
   readonly revokeSessions: (input?: Record<string, never>, options?: CallOptions) => Promise<void>;
-  /** Sign a user out on all devices. */
+  /** Sign a user out on all devices. Another user is also suspended, with their keys and shared reports, until their next sign-in. */
   readonly revokeUserSessions: (input: {
     /** The user ID. */
     readonly id: string;
@@ -1214,6 +1214,8 @@ export interface ApiKeyChanges {
   readonly requestsPerMinute?: number | null;
   /** True if the key belongs to no person, even if its creator ID is an email address. This is permanent. A key that had a person’s owner ID gets the creator ID `key:ID`. */
   readonly application?: true;
+  /** Makes you the key’s `createdBy`, as `application` also does. */
+  readonly takeOver?: true;
 }
 
 export interface ApiKeyPage {
@@ -3167,7 +3169,7 @@ export interface NewCacheValue {
 export interface NewInvitation {
   /** When the URL expires: in 7 days by default, and 30 at most. */
   readonly expiresAt?: string;
-  /** Required for a user with `providerGone`, and ignored for others. */
+  /** Required for a user with `providerGone`. Ignored unless the user has no role. */
   readonly role?: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
 }
 
@@ -3546,9 +3548,9 @@ export interface ReleasedHost {
 }
 
 export interface RemainingAccess {
-  /** A probable duplicate with its sessions and keys, an API key, or a team that lists one of the person’s groups. */
-  readonly kind: "user" | "apiKey" | "team";
-  /** The ID of the user or key, or the name of the team. */
+  /** A probable duplicate with its sessions and keys, an API key, a webhook, or a team that lists one of the person’s groups. */
+  readonly kind: "user" | "apiKey" | "webhook" | "team";
+  /** The ID of the user, key or webhook, or the name of the team. */
   readonly id: string;
   readonly message: string;
 }
@@ -4348,7 +4350,7 @@ export interface User {
   readonly lastSignInAt: string;
   /** True if administrators assign the role, because the user has not used single sign-on. */
   readonly invited?: boolean;
-  /** True if the user is invited, and has no access because invitations are off. See `auth.invitations`. */
+  /** True if the user has no access until their next sign-in, with single sign-on or a new invitation. */
   readonly suspended?: boolean;
   /** True if this invited administrator will be suspended once an administrator has used single sign-on. */
   readonly standIn?: boolean;
@@ -4360,9 +4362,9 @@ export interface User {
   readonly invitationInvalid?: boolean;
   /** The unrevoked API keys that an administrator created for the user. Only in a list with `addressKeys`. */
   readonly addressKeys?: ReadonlyArray<ApiKey>;
-  /** In such a list, the service keys that the user created, and that exceed their access. Omits keys with `application`. */
+  /** In such a list, the service keys that the user created, and that exceed their access. */
   readonly remainingKeys?: ReadonlyArray<ApiKey>;
-  /** In such a list, the webhooks that a disabled user set up. */
+  /** In such a list, the webhooks that the user set up, unless they are an administrator. */
   readonly remainingWebhookIds?: ReadonlyArray<string>;
   /** The `addressKeys` that were revoked. Only in the response to disabling. */
   readonly revokedKeys?: ReadonlyArray<ApiKey>;
@@ -4376,6 +4378,8 @@ export interface UserChanges {
   readonly disabled?: boolean;
   /** The person’s name. */
   readonly name?: string;
+  /** Only for users without an account at the current provider. They keep their ID, links and credentials. */
+  readonly email?: string;
   /** Like `name`, only for users without single sign-on. It applies to their existing sessions and keys. */
   readonly role?: "viewer" | "member" | "contributor" | "editor" | "auditor" | "admin";
   readonly addTeams?: ReadonlyArray<string>;
@@ -4447,6 +4451,8 @@ export interface UserNames {
 
 export interface UserPage {
   readonly users: ReadonlyArray<User>;
+  /** With `addressKeys`, the keys and webhooks that have more access than the user who set them up. The first page also covers deleted users. */
+  readonly remainingAccess?: ReadonlyArray<RemainingAccess>;
   readonly nextCursor?: string;
 }
 
@@ -4525,6 +4531,8 @@ export interface WebhookChanges {
   /** The owner whose events are sent, or null for all owners. */
   readonly creatorId?: string | null;
   readonly paused?: boolean;
+  /** Makes you its creator, in place of those who set it up. */
+  readonly takeOver?: true;
 }
 
 export interface WebhookList {

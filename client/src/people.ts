@@ -1,20 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 import { allPages } from './all-pages.ts';
 import { apiMethods } from './api-client.ts';
-import type { Holdings, MergeResult, Methods, User } from './api.gen.ts';
+import type { Holdings, MergeResult, Methods, RemainingAccess, User } from './api.gen.ts';
 import { warningOf } from './response-warning.ts';
 import type { Transport } from './transport.ts';
 
 export { creatorIdOf as ownerIdOf } from './user-ids.gen.ts';
 
-/** Returns everyone by name, with their keys. */
-export async function allPeople(api: Methods, options?: { signal: AbortSignal }): Promise<readonly User[]> {
+/** Returns everyone by name, with their keys, and the keys and webhooks that exceed the access of their creator. */
+export async function peopleWithAccess(
+  api: Methods,
+  options?: { signal: AbortSignal },
+): Promise<{ readonly users: readonly User[]; readonly remainingAccess: readonly RemainingAccess[] }> {
   const pages = await allPages(async (cursor) => api.listUsers({ cursor, limit: 1000, addressKeys: true }, options));
-  return pages.flatMap(({ users }) => users).toSorted((a, b) => a.name.localeCompare(b.name));
+  return {
+    users: pages.flatMap(({ users }) => users).toSorted((a, b) => a.name.localeCompare(b.name)),
+    remainingAccess: pages.flatMap(({ remainingAccess = [] }) => remainingAccess),
+  };
+}
+
+export async function allPeople(api: Methods, options?: { signal: AbortSignal }): Promise<readonly User[]> {
+  return (await peopleWithAccess(api, options)).users;
 }
 
 /**
- * Orders two entries at one address if they cannot be merged, because the provider has replaced the account of the one that
+ * Orders two people at one address if they cannot be merged, because the provider has replaced the account of the one that
  * was offboarded. That happens when someone is hired again.
  */
 export function replacementOf(a: User, b: User): { readonly former: User; readonly current: User } | undefined {

@@ -99,7 +99,7 @@ test(
     const second = await createLink(ann, 'https://example.com/second');
 
     await admin.reload();
-    await capture(admin, 'duplicates', `Two entries have the address ${email}`);
+    await capture(admin, 'duplicates', `Two people have the address ${email}`);
     await choose(admin, 'Actions for Ann Lee', 'Disable');
     await press(admin, 'Disable');
     await capture(admin, 'remaining-access', /Ann Lee \(Sales\).*still has access/);
@@ -111,7 +111,7 @@ test(
     await choose(admin, 'Actions for Ann Lee', 'Enable');
     await expectText(admin, 'Ann Lee is enabled');
     await press(admin, 'Review merge');
-    await capture(admin, 'merge-people', 'The first entry gets 1 link');
+    await capture(admin, 'merge-people', 'The first person gets 1 link');
     expect(await admin.getByRole('dialog').innerText()).not.toMatch(/[0-9a-f]{16}/);
     await press(admin, 'Merge');
     await expectText(admin, 'Showing 3 of 3 accounts');
@@ -189,7 +189,13 @@ test(
 
     const admin = await singleSignOn('root');
     await navigate(admin, 'People');
-    await capture(admin, 'remaining-keys', 'newsletter (Ann Lee)');
+    await capture(admin, 'remaining-keys', /newsletter .* has more access than Ann Lee/);
+    await press(admin, 'Take over');
+    await expect.poll(async () => (await api.listUsers({ addressKeys: true })).remainingAccess).toBeUndefined();
+    await choose(admin, 'Actions for Ann Lee', 'Edit');
+    await field(admin, 'Email address').fill('ann.lee@example.com');
+    await press(admin, 'Save');
+    await expectText(admin, 'ann.lee@example.com');
     await choose(admin, 'Actions for Ann Lee', 'Transfer links');
     await field(admin, 'New owner').selectOption({ label: 'Team sales' });
     await admin.getByLabel('Move 1 shared report').check();

@@ -166,6 +166,7 @@ export const apiKeyOperations = {
         expiresAt: timestampMs.nullish().describe('A past time expires the key now. Null removes the expiry.'),
         requestsPerMinute: requestsPerMinute.nullish().describe('Null removes the rate limit.'),
         application,
+        takeOver: z.literal(true).optional().describe('Makes you the key’s `createdBy`, as `application` also does.'),
       })
       .meta({ id: 'ApiKeyChanges' }),
     response: { status: 200, description: 'The updated key.', schema: apiKey },

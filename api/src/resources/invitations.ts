@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations that invite people, and that manage the browsers in which they are signed in.
 import { roles, rolesHelp } from '@shortlink/common/people/roles.ts';
-import { emailAddress } from '@shortlink/common/people/user-ids.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { timestamp, timestampMs } from '../schemas.ts';
 import { holdings } from './owners.ts';
-import { teamNames, user, userName } from './people.ts';
+import { email, teamNames, user, userName } from './people.ts';
 
 const adoptable = holdings
   .optional()
@@ -24,14 +23,6 @@ export const invitation = z
   })
   .meta({ id: 'Invitation' });
 
-const email = z
-  .string()
-  .trim()
-  .max(254)
-  .refine(
-    (text) => emailAddress.test(text) && !/\p{C}/u.test(text),
-    'must be one email address, such as ann@example.com',
-  );
 const expiresAt = timestampMs.optional().describe('When the URL expires: in 7 days by default, and 30 at most.');
 const token = z.string().max(2048).describe('The token of an invitation, or its URL.');
 const userId = { id: user.shape.id.describe('The user ID.') };
@@ -80,12 +71,16 @@ export const invitationOperations = {
     ...post,
     path: '/api/v1/users/{id}/invitation',
     summary: 'Invite an existing user again',
-    description: 'Replaces the user’s unused URL. Their sessions and keys stay valid.',
+    description:
+      'Replaces the user’s unused URL. Their sessions and keys stay valid, and accepting it ends a suspension.',
     parameters: userId,
     body: z
       .strictObject({
         expiresAt,
-        role: z.enum(roles).optional().describe('Required for a user with `providerGone`, and ignored for others.'),
+        role: z
+          .enum(roles)
+          .optional()
+          .describe('Required for a user with `providerGone`. Ignored unless the user has no role.'),
       })
       .meta({ id: 'NewInvitation' }),
     response: created,
@@ -148,8 +143,7 @@ export const invitationOperations = {
 const own = { path: '/api/v1/sessions', tag: 'access', errors: ['forbidden'], access: 'authenticated' } as const;
 const signedOut = {
   status: 204,
-  description:
-    'All sessions, including those of the person’s keys, and any unused URL are revoked. The keys stay valid.',
+  description: 'All sessions, including those of the person’s keys, and any unused URL are revoked.',
   headers: { 'X-Shortlink-Warning': 'For an administrator, names the probable duplicates that were not signed out.' },
 } as const;
 
@@ -187,12 +181,19 @@ export const deviceOperations = {
     response: { status: 204, description: 'The session is revoked.' },
     errors: ['forbidden', 'notFound'],
   }),
-  revokeSessions: operation({ ...own, method: 'DELETE', summary: 'Sign out on all devices', response: signedOut }),
+  revokeSessions: operation({
+    ...own,
+    method: 'DELETE',
+    summary: 'Sign out on all devices',
+    description: 'Your keys stay valid.',
+    response: signedOut,
+  }),
   revokeUserSessions: operation({
     method: 'DELETE',
     path: '/api/v1/users/{id}/sessions',
     tag: 'access',
     summary: 'Sign a user out on all devices',
+    description: 'Another user is also suspended, with their keys and shared reports, until their next sign-in.',
     parameters: userId,
     response: signedOut,
     errors: ['notFound'],

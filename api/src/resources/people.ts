@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations for single sign-on, users and their personal keys.
 import { roles } from '@shortlink/common/people/roles.ts';
+import { emailAddress } from '@shortlink/common/people/user-ids.ts';
 import { z } from 'zod';
 import { operation } from '../operation.ts';
 import { boundedArray, positive, timestamp, timestampMs } from '../schemas.ts';
@@ -13,6 +14,15 @@ const id = z.string().regex(/^[0-9a-f]{24}$/, 'must be 24 hexadecimal digits, as
 
 export const teamNames = boundedArray(team.shape.name, 100);
 export const userName = newApiKey.shape.name.describe('The person’s name.');
+
+export const email = z
+  .string()
+  .trim()
+  .max(254)
+  .refine(
+    (text) => emailAddress.test(text) && !/\p{C}/u.test(text),
+    'must be one email address, such as ann@example.com',
+  );
 
 export const userIntegrations = z
   .object({
@@ -47,11 +57,11 @@ export const remainingAccess = z
     z
       .object({
         kind: z
-          .enum(['user', 'apiKey', 'team'])
+          .enum(['user', 'apiKey', 'webhook', 'team'])
           .describe(
-            'A probable duplicate with its sessions and keys, an API key, or a team that lists one of the person’s groups.',
+            'A probable duplicate with its sessions and keys, an API key, a webhook, or a team that lists one of the person’s groups.',
           ),
-        id: z.string().describe('The ID of the user or key, or the name of the team.'),
+        id: z.string().describe('The ID of the user, key or webhook, or the name of the team.'),
         message: z.string(),
       })
       .meta({ id: 'RemainingAccess' }),
@@ -103,7 +113,7 @@ export const user = z
     suspended: z
       .boolean()
       .optional()
-      .describe('True if the user is invited, and has no access because invitations are off. See `auth.invitations`.'),
+      .describe('True if the user has no access until their next sign-in, with single sign-on or a new invitation.'),
     standIn: z
       .boolean()
       .optional()
@@ -123,13 +133,11 @@ export const user = z
     remainingKeys: z
       .array(apiKey)
       .optional()
-      .describe(
-        'In such a list, the service keys that the user created, and that exceed their access. Omits keys with `application`.',
-      ),
+      .describe('In such a list, the service keys that the user created, and that exceed their access.'),
     remainingWebhookIds: z
       .array(z.string())
       .optional()
-      .describe('In such a list, the webhooks that a disabled user set up.'),
+      .describe('In such a list, the webhooks that the user set up, unless they are an administrator.'),
     revokedKeys: z
       .array(apiKey)
       .optional()
@@ -140,6 +148,16 @@ export const user = z
       .describe('What was not revoked. Only in the response to disabling, unless it could not be read in time.'),
   })
   .meta({ id: 'User' });
+
+export const userPage = z
+  .object({
+    users: z.array(user),
+    remainingAccess: remainingAccess.describe(
+      'With `addressKeys`, the keys and webhooks that have more access than the user who set them up. The first page also covers deleted users.',
+    ),
+    nextCursor: z.string().optional(),
+  })
+  .meta({ id: 'UserPage' });
 
 export const personalKey = apiKey
   .pick({
@@ -248,7 +266,7 @@ export const userOperations = {
     response: {
       status: 200,
       description: 'A page of the people who have signed in or were invited, in ID order.',
-      schema: z.object({ users: z.array(user), nextCursor: z.string().optional() }).meta({ id: 'UserPage' }),
+      schema: userPage,
     },
     access: 'admin',
     allowsAuditors: true,
@@ -320,6 +338,11 @@ export const userOperations = {
       .strictObject({
         disabled: z.boolean().optional(),
         name: userName.optional(),
+        email: email
+          .optional()
+          .describe(
+            'Only for users without an account at the current provider. They keep their ID, links and credentials.',
+          ),
         role: z
           .enum(roles)
           .optional()

@@ -115,6 +115,7 @@ export const webhookOperations = {
         types: types.optional(),
         creatorId: creatorId.nullable().optional().describe('The owner whose events are sent, or null for all owners.'),
         paused: z.boolean().optional(),
+        takeOver: z.literal(true).optional().describe('Makes you its creator, in place of those who set it up.'),
       })
       .meta({ id: 'WebhookChanges' }),
     response: { status: 200, description: 'The updated webhook.', schema: webhook },

@@ -79,7 +79,15 @@ export async function compareReleases(
 }
 
 /** Most of these steps have a declared difference that would end a generated history. The examples compare them. */
-const divergingSteps = ['removeDomain', 'setHosts', 'keyForPerson', 'changeAddress', 'nameSeveralPeople', 'purgeOwn'];
+const divergingSteps = [
+  'removeDomain',
+  'setHosts',
+  'keyForPerson',
+  'signOutUser',
+  'changeAddress',
+  'nameSeveralPeople',
+  'purgeOwn',
+];
 
 /** Removes the steps that the older release lacks, and the one whose results depend on timing. */
 function comparable(plan: Plan, { level }: Build): Plan {

@@ -38,12 +38,16 @@ const templates = {
     createWithId; varyCreate via=*; varyCreate with=otherTag via=*; varyCreate with=card via=*
     varyCreate with=password via=*; stopLink how=expire; wait; varyCreate via=*
     createLink path=sale; limitVisits link=sale undo=yes via=*; limitVisits link=sale via=*`,
+  access: `
+    invite role=admin; personalKey; serviceKey application=yes; createWebhook as=ann-session; editAddress via=*
+    changeRole; takeOverIntegration of=ann-service-key via=*; takeOverIntegration of=ann-webhook via=*
+    singleSignOn; leaveGroup; singleSignOn; leaveGroup how=PUT; singleSignOn; leaveGroup how=DELETE`,
   people: `
     invite via=*; importForPerson; addClicks; changeRole role=editor via=*; joinTeam via=*; leaveTeam via=*
     deleteTeam via=*; setTeam via=*; personalKey; keySession; signedToken; revokeToken
     shareReport as=ann-personal-key via=*; takeOverReport via=*; revokeReport via=*
     revokeOwnKey as=ann-personal-key via=*; signOut; inviteAgain; signOut how=byId; inviteAgain; addDevice
-    signOut how=everywhere; inviteAgain; signOutUser via=*; keyForPerson by=person role=editor via=*; limitKey via=*
+    signOut how=everywhere; inviteAgain; signOutUser via=*; inviteAgain; keyForPerson by=person role=editor via=*; limitKey via=*
     expireKey via=*; keyForPerson by=person role=editor; revokeKey via=*; singleSignOn verified=unknown; merge via=*; banPerson via=*
     liftBan; transferAll; disable via=*; readmit cli=yes; deactivate; readmit; deleteUser via=*; passAddressOn
     invite who=joann; personalKey; shareReport; signedToken; inviteAgain then=keep; singleSignOn who=newann

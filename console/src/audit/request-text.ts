@@ -45,7 +45,7 @@ const phrases: Readonly<Record<string, string>> = {
   revokeSessions: 'sign out on all devices',
   revokeUserSessions: 'revoke all sessions of {user}',
   updateUser: 'change the account of {user}',
-  mergeUser: 'merge another entry into {user}',
+  mergeUser: 'merge another person into {user}',
   deleteUser: 'delete the account of {name}',
   createPersonalKey: 'create the personal key {name}',
   revokePersonalKey: 'revoke the personal key {name}',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows the entries that are probably one person, and merges them after a preview.
+// Shows the people who are probably one person, and merges them after a preview.
 import type { Api } from '@shortlink/client';
 import { describeHoldings, mergePeople, replacementOf } from '@shortlink/client/people.ts';
 import type { VNode } from 'preact';
@@ -18,16 +18,16 @@ import { mergeWarnings } from './merge-warnings.ts';
 import { Warnings } from './warnings.tsx';
 
 interface Merge {
-  /** The entry that remains. */
+  /** The person who remains. */
   readonly person: Api.User;
   readonly from: string;
-  /** Undefined for an interrupted merge, whose other entry may be gone. */
+  /** Undefined for an interrupted merge, whose source may be gone. */
   readonly other?: Api.User;
 }
 
 const shownMerges = 3;
 
-/** Keeps the older entry, which usually has more links and their click history. */
+/** Keeps the older person, which usually has more links and their click history. */
 function mergeOf(a: Api.User, b: Api.User): Merge {
   const [person, other] = Date.parse(a.createdAt) <= Date.parse(b.createdAt) ? [a, b] : [b, a];
   return { person, from: other.id, other };
@@ -43,9 +43,9 @@ function isReplacement({ person, other }: Merge): boolean {
 
 function noticeText(merge: Merge): string {
   if (merge.other === undefined) return `A merge into ${merge.person.name} was interrupted.`;
-  const shared = `Two entries have the address ${merge.other.email}`;
+  const shared = `Two people have the address ${merge.other.email}`;
   return isReplacement(merge)
-    ? `${shared}. If that person has a new account, transfer the links of the former entry, and then delete it.`
+    ? `${shared}. If one has replaced the other, transfer the links of the former person, and then delete them.`
     : `${shared}, and are probably one person.`;
 }
 
@@ -94,7 +94,7 @@ interface ChoiceProps {
   readonly onClose: () => void;
 }
 
-/** Also merges entries whose addresses differ. */
+/** Also merges people whose addresses differ. */
 export function MergeChoiceDialog({ person, people, onClose }: ChoiceProps): VNode {
   const [other, setOther] = useState(people.find(({ id }) => person.duplicateIds?.includes(id)));
   const [isChosen, setChosen] = useState(false);
@@ -111,9 +111,9 @@ export function MergeChoiceDialog({ person, people, onClose }: ChoiceProps): VNo
   return (
     <Dialog title={`Merge ${person.name}`} action={action} onClose={onClose}>
       <Select
-        label="Their other entry"
+        label="Their duplicate"
         value={other}
-        options={[[undefined, 'Choose an entry'], ...options]}
+        options={[[undefined, 'Choose a person'], ...options]}
         onChange={setOther}
       />
     </Dialog>
@@ -156,7 +156,7 @@ function MergeDialog({ person, from, other, onClose }: Merge & { readonly onClos
         {({ user, holdings, warnings }) => (
           <>
             <p>
-              {holdings && `${other ? 'The first' : 'This'} entry gets ${describeHoldings(holdings)}. `}
+              {holdings && `${other ? 'The first' : 'This'} person gets ${describeHoldings(holdings)}. `}
               Afterwards, they sign in with {user.invited ? 'an invitation' : 'single sign-on'}, and have{' '}
               {user.role ? `the role ${user.role}` : 'no role'}. This cannot be undone.
             </p>

@@ -9,7 +9,7 @@ interface MergePreview {
 }
 
 /**
- * Returns the warnings of a merge without IDs. Both entries often have the same name, so each is identified by its
+ * Returns the warnings of a merge without IDs. Both people often have the same name, so each is identified by its
  * position in the dialog. If a managed domain is affected, the IDs stay, because one must be copied to Kubernetes.
  */
 export function mergeWarnings(
@@ -19,8 +19,8 @@ export function mergeWarnings(
   if (domains.some(({ name, managed }) => managed && holdings?.domains.includes(name))) return warnings;
   return warnings.map((warning) =>
     warning
-      .replaceAll(`${userPrefix}${user.id}`, 'the first entry')
-      .replaceAll(/user:[\da-f]{24}/g, 'the other entry')
+      .replaceAll(`${userPrefix}${user.id}`, 'the first person')
+      .replaceAll(/user:[\da-f]{24}/g, 'the other person')
       .replaceAll(/ \([\da-f]{16}\)/g, ''),
   );
 }

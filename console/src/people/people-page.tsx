@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
-import { allPeople } from '@shortlink/client/people.ts';
+import { peopleWithAccess } from '@shortlink/client/people.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { GuideLink } from '../setup/guide-link.tsx';
@@ -11,6 +11,7 @@ import { useQuery } from '../state/use-query.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Empty, Loaded } from '../ui/states.tsx';
+import { ExcessNotices } from './excess-notices.tsx';
 import { InvitationDialog } from './invitation-dialog.tsx';
 import type { ShownInvitation } from './invitation-dialog.tsx';
 import { PeopleTable } from './people-table.tsx';
@@ -18,8 +19,11 @@ import { InviteDialog } from './person-dialogs.tsx';
 
 export function PeoplePage({ user }: { readonly user: Api.Session }): VNode {
   const query = useQuery('people', async (options) => {
-    const [people, { teams }] = await Promise.all([allPeople(api, options), api.listTeams({}, options)]);
-    return { people, teams };
+    const [{ users, remainingAccess }, { teams }] = await Promise.all([
+      peopleWithAccess(api, options),
+      api.listTeams({}, options),
+    ]);
+    return { people: users, remainingAccess, teams };
   });
   const { oidc, invitations } = useStore(session).methods ?? {};
   const [dialog, setDialog] = useState<VNode>();
@@ -44,13 +48,16 @@ export function PeoplePage({ user }: { readonly user: Api.Session }): VNode {
         )}
       </PageHeader>
       <Loaded query={query} subject="people">
-        {(data) =>
-          data.people.length === 0 ? (
-            <NoPeople user={user} />
-          ) : (
-            <PeopleTable {...data} ownId={user.userId} setDialog={setDialog} />
-          )
-        }
+        {({ remainingAccess, ...data }) => (
+          <>
+            <ExcessNotices items={remainingAccess} />
+            {data.people.length === 0 ? (
+              <NoPeople user={user} />
+            ) : (
+              <PeopleTable {...data} ownId={user.userId} setDialog={setDialog} />
+            )}
+          </>
+        )}
       </Loaded>
       {dialog}
     </>

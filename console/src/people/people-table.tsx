@@ -54,7 +54,7 @@ export function PeopleTable({ ownId, ...context }: TableProps): VNode {
   return (
     <div class="card stack access">
       <MergeNotices {...context} />
-      <AccessNotices people={people} />
+      <SuspensionNotices people={people} />
       <Field label="Search people" placeholder="Name, email address or group" value={search} onChange={setSearch} />
       {found.length > 0 && (
         <Table
@@ -99,37 +99,22 @@ function Name(person: Api.User): VNode {
   );
 }
 
-/** Names the suspended people, and the keys and webhooks that have more access than those who set them up. */
-function AccessNotices({ people }: Pick<TableProps, 'people'>): VNode {
+/** Names the people who are suspended, or soon will be. */
+function SuspensionNotices({ people }: Pick<TableProps, 'people'>): VNode {
   const suspended = people.filter((person) => person.suspended).map(({ name }) => name);
-  const standIns = people.filter(({ standIn, disabled }) => standIn && !disabled).map(({ name }) => name);
-  const known = people.flatMap(({ name, remainingKeys = [] }) => remainingKeys.map((key) => `${key.name} (${name})`));
-  const authors = people.filter(({ remainingWebhookIds }) => remainingWebhookIds).map(({ name }) => name);
-  const keys = <a href="#/api-keys">API keys</a>;
+  const standIns = people.filter((one) => one.standIn && !one.disabled && !one.suspended).map(({ name }) => name);
   return (
     <>
       {suspended.length > 0 && (
         <Notice tone="warn">
-          Invitations are off, so these people and their {keys} are suspended: {suspended.join(', ')}. They must use
-          single sign-on. To admit guests, set <code>auth.invitations=true</code>.
+          These people and their <a href="#/api-keys">API keys</a> are suspended until they use single sign-on or a new
+          invitation: {suspended.join(', ')}.
         </Notice>
       )}
       {standIns.length > 0 && (
         <Notice tone="warn">
           These invited administrators will be suspended once an administrator has used single sign-on:{' '}
           {standIns.join(', ')}.
-        </Notice>
-      )}
-      {known.length > 0 && (
-        <Notice tone="warn">
-          These {keys} have more access than the people who may know them: {known.join(', ')}. Revoke them, or keep an
-          application’s key with <code>shortlink api-key detach</code>.
-        </Notice>
-      )}
-      {authors.length > 0 && (
-        <Notice tone="warn">
-          These people cannot sign in, but their webhooks still receive events: {authors.join(', ')}. To review those,
-          select Webhooks and keys in their menu.
         </Notice>
       )}
     </>

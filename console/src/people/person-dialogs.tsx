@@ -102,34 +102,13 @@ export function InviteAgainDialog({
   );
 }
 
-/** Returns a function that closes the dialog after a change, unless the response has more to report in `outcome`. */
-function useOutcome(onClose: () => void): {
-  readonly outcome: VNode | undefined;
-  readonly finish: (user: Api.User) => void;
-} {
-  const [person, setPerson] = useState<Api.User>();
-  return {
-    outcome: person && <OutcomeDialog person={person} onClose={onClose} />,
-    finish: (user) => (user.remainingAccess ? setPerson(user) : onClose()),
-  };
-}
-
-function OutcomeDialog({ person, onClose }: PersonProps): VNode {
-  const { remainingAccess } = person;
-  return (
-    <Dialog title="Saved, but some access remains" onClose={onClose}>
-      <Warnings warnings={remainingAccess?.map(({ message }) => message)} />
-    </Dialog>
-  );
-}
-
-/** Like `useOutcome`, for a response that has only a warning. */
+/** Returns a function that closes the dialog after a change, unless there are warnings to show in `outcome`. */
 function useRemainingAccess(
   done: string,
   onClose: () => void,
 ): {
   readonly outcome: VNode | undefined;
-  readonly finish: (warning: string | undefined) => void;
+  readonly finish: (remaining: string | readonly Api.RemainingAccess[] | undefined) => void;
 } {
   const [warnings, setWarnings] = useState<readonly string[]>();
   return {
@@ -138,7 +117,10 @@ function useRemainingAccess(
         <Warnings warnings={warnings} />
       </Dialog>
     ),
-    finish: (warning) => (warning === undefined ? onClose() : setWarnings([warning])),
+    finish: (remaining) =>
+      remaining === undefined
+        ? onClose()
+        : setWarnings(typeof remaining === 'string' ? [remaining] : remaining.map(({ message }) => message)),
   };
 }
 
@@ -146,7 +128,7 @@ function DuplicateNotice({ person: { duplicateIds = [] } }: Pick<PersonProps, 'p
   if (duplicateIds.length === 0) return null;
   return (
     <Notice tone="warn">
-      Another entry has the same address, and may keep its access. If it is the same person, merge the two first.
+      Another person has the same address, and may keep their access. If the two are one person, merge them first.
     </Notice>
   );
 }
@@ -155,23 +137,34 @@ function DuplicateNotice({ person: { duplicateIds = [] } }: Pick<PersonProps, 'p
 export function EditDialog({ person, teams, onClose }: PersonProps & Pick<InviteProps, 'teams'>): VNode {
   const saved = teams.filter(({ members }) => members?.includes(ownerIdOf(person))).map((team) => team.name);
   const [name, setName] = useState(person.name);
+  const [email, setEmail] = useState(person.email ?? '');
   const [role, setRole] = useState(person.role);
   const [chosen, setChosen] = useState<readonly string[]>(saved);
   const body = {
     ...(name !== person.name && { name }),
+    ...(email !== (person.email ?? '') && { email }),
     ...(role !== person.role && { role }),
     addTeams: chosen.filter((team) => !saved.includes(team)),
     removeTeams: saved.filter((team) => !chosen.includes(team)),
   };
-  const { outcome, finish } = useOutcome(onClose);
-  const run = async (): Promise<void> => finish(await api.updateUser({ id: person.id, body }));
+  const { outcome, finish } = useRemainingAccess('Saved', onClose);
+  const run = async (): Promise<void> => finish((await api.updateUser({ id: person.id, body })).remainingAccess);
   if (outcome) return outcome;
   return (
     <Dialog title={`Edit ${person.name}`} action={{ label: 'Save', hasNextStep: true, run }} onClose={onClose}>
-      {person.invited ? (
-        <Field label="Name" required value={name} onChange={setName} />
+      {(person.invited ?? person.providerGone) ? (
+        <>
+          <Field label="Name" required value={name} onChange={setName} />
+          <Field
+            label="Email address"
+            hint="They keep their links, keys and sessions."
+            required={person.email !== undefined}
+            value={email}
+            onChange={setEmail}
+          />
+        </>
       ) : (
-        <p class="muted">The provider decides their name and role. Their groups can add further teams.</p>
+        <p class="muted">The provider decides their name, address and role. Their groups can add further teams.</p>
       )}
       {person.invited && role && <RoleField role={role} onChange={setRole} />}
       <TeamsField teams={teams} chosen={chosen} onChange={setChosen} />
@@ -191,7 +184,7 @@ export function SignOutDialog({ person, onClose }: PersonProps): VNode {
       onClose={onClose}
     >
       <p class="muted">
-        They are signed out on all devices. Their keys stay valid.
+        They are signed out on all devices. Their keys and shared reports are suspended until they sign in again.
         {invited && ' An unused invitation stops working, so send them a new one.'}
       </p>
       <DuplicateNotice person={person} />
@@ -209,12 +202,12 @@ export function IntegrationsDialog({ person: { id, name }, onClose }: PersonProp
 
 export function DisableDialog({ person, onClose }: PersonProps): VNode {
   const { id, name } = person;
-  const { outcome, finish } = useOutcome(onClose);
+  const { outcome, finish } = useRemainingAccess('Saved', onClose);
   const kept = useKeptReports();
   const run = async (): Promise<void> => {
     await kept.takeOver();
     const user = await api.updateUser({ id, body: { disabled: true } });
-    finish(user);
+    finish(user.remainingAccess);
   };
   if (outcome) return outcome;
   return (

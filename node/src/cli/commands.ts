@@ -10,6 +10,7 @@ import {
   apiKeyLimit,
   apiKeyList,
   apiKeyRevoke,
+  apiKeyTakeOver,
   whoamiCommand,
 } from './commands/access/api-key.ts';
 import { loginCommand, logoutCommand } from './commands/access/login.ts';
@@ -180,6 +181,7 @@ export const shortlink: Program = {
     apiKeyList,
     apiKeyExpire,
     apiKeyDetach,
+    apiKeyTakeOver,
     apiKeyLimit,
     apiKeyRevoke,
     userList,

@@ -44,7 +44,7 @@ export const authOptions = {
   'auth.invitations': {
     field: 'spec.signIn.invitations',
     kind: 'bool',
-    help: 'Let administrators invite people. If it is not set, they can unless oidc.issuer is set. While invitations are off, invited people are suspended. If that is only because of oidc.issuer, invited administrators keep their access until an administrator has used single sign-on.',
+    help: 'Let administrators invite people. If it is not set, they can unless oidc.issuer is set. Turning invitations off suspends invited people until they use single sign-on or a new invitation. If that is only because of oidc.issuer, invited administrators keep their access until an administrator has used single sign-on.',
   },
   'auth.invitedSessionDays': {
     field: 'spec.signIn.invitedSessionDays',

@@ -82,7 +82,11 @@ async function serviceKey(turn: Turn): Promise<void> {
     `${turn.caller.name} may not create keys`,
   );
   const access = { isInTeam: creatorId !== turn.name, isBanned: false, isWithdrawn: false };
-  await issue(turn, application ? undefined : entry, { ...key, ...access, kind: 'service key' });
+  await issue(turn, application && turn.isBeforeUpgrade ? undefined : entry, {
+    ...key,
+    ...access,
+    kind: 'service key',
+  });
 }
 
 async function personalKey(turn: Turn): Promise<void> {
@@ -153,6 +157,26 @@ async function detachKey(turn: Turn): Promise<void> {
   for (const one of turn.world.people.credentials) if (one === key || one.parent === key) one.entry = undefined;
 }
 
+/** A key or webhook that the static admin token has taken over no longer depends on the person who set it up. */
+async function takeOverIntegration(turn: Turn): Promise<void> {
+  const one = turn.credential('of', ['service key', 'webhook']);
+  const id = idOf(one);
+  const input = { id, body: { takeOver: true } } as const;
+  await turn.send(
+    one.kind === 'webhook'
+      ? { updateWebhook: input, 'shortlink webhook update': [id, '--take-over'] }
+      : { updateApiKey: input, 'shortlink api-key take-over': [id] },
+  );
+  const { remainingAccess = [] } = await turn.connection.asRoot('listUsers', { addressKeys: true });
+  turn.world.require(!remainingAccess.some((listed) => listed.id === id), `${one.name} is still listed`);
+  // What a key has set up goes with it.
+  const name = one.kind === 'webhook' ? undefined : (await turn.connection.asRoot('getApiKey', { id })).name;
+  const { webhooks } = await turn.connection.asRoot('listWebhooks', {});
+  const ids = [id, ...webhooks.filter(({ createdBy }) => createdBy === name).map((webhook) => webhook.id)];
+  for (const other of turn.world.people.credentials)
+    if (other.parent === one || ids.includes(String(other.id))) other.entry = undefined;
+}
+
 async function keySession(turn: Turn): Promise<void> {
   const { connection } = turn;
   const token = defined(turn.actWith('personal key', 'held key').token, 'the token');
@@ -187,6 +211,7 @@ export const keySteps = {
   expireKey: { weight: 1, run: expireKey },
   limitKey: { weight: 1, run: limitKey },
   detachKey: { weight: 1, since: '0.8', run: detachKey },
+  takeOverIntegration: { weight: 1, since: 'unreleased', run: takeOverIntegration },
   keySession: { weight: 1, run: keySession },
   signedToken: { weight: 1, run: signedToken },
   revokeToken: { weight: 1, run: revokeToken },

@@ -94,6 +94,7 @@ async function merge(turn: Turn): Promise<void> {
     both.find((entry) => entry.provider === settings.provider) ??
     both.find(({ listed }) => listed?.invited) ??
     survivor;
+  if (both.some(({ listed }) => listed?.suspended)) turn.intent.suspended.add(human);
   const isBanned = both.some((entry) => entry.isBanned);
   Object.assign(survivor, { provider, hasGroup, needsTeam: both.some((entry) => entry.needsTeam) });
   human.entries = human.entries.filter((entry) => entry !== source);

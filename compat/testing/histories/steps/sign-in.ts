@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps in which people join, sign in and out, and change their address or provider.
 import { defined } from '@shortlink/common/assert.ts';
+import { freshMs } from '../../../../node/src/services/people/record-cache.ts';
 import { anonymous, cookieOf } from '../connection.ts';
 import type { Result } from '../connection.ts';
 import { observeRequest } from '../model/check-access.ts';
-import { Human, permissionsOf, team } from '../model/people.ts';
+import { Human, ownerIdOf, permissionsOf, team } from '../model/people.ts';
 import type { Entry, Role } from '../model/people.ts';
 import { isAdmitted } from '../turn.ts';
 import type { Steps, Turn } from '../turn.ts';
@@ -85,8 +86,8 @@ async function singleSignOn(turn: Turn): Promise<void> {
   const cookie = cookieOf(turn.accept(signedIn));
   human.address = email;
   const { body } = await turn.connection.call({ name: human.name, cookie }, 'getSession');
-  const entry = entryOfAccount(turn, human, defined(body.userId, 'the user ID'), role);
-  if (entry.provider === undefined) people.passReportsTo(entry);
+  const entry = await entryOfAccount(turn, human, defined(body.userId, 'the user ID'), role);
+  if (entry.provider !== settings.provider) people.passReportsTo(entry);
   entry.provider = settings.provider;
   entry.hasGroup = hasGroup;
   for (const one of people.actingAs(entry)) one.permissions = permissionsOf[role];
@@ -94,14 +95,18 @@ async function singleSignOn(turn: Turn): Promise<void> {
 }
 
 /** Returns the entry that an account has signed in as, and checks that it is the right one. */
-function entryOfAccount(turn: Turn, human: Human, id: string, role: Role): Entry {
+async function entryOfAccount(turn: Turn, human: Human, id: string, role: Role): Promise<Entry> {
   const { world } = turn;
   const isVerified = human.verified === 'true';
   const ofAccount = human.entries.find(({ provider }) => provider === world.settings.provider);
   const invited = human.entries.find(({ provider }) => provider === undefined);
-  // A sign-in continues an invited person only at their listed address.
-  const expected = ofAccount ?? (isVerified && invited?.listed?.email === human.address ? invited : undefined);
   const found = world.people.entries.find((entry) => entry.id === id);
+  // A sign-in continues a person only at their listed address, and before an upgrade only an invited one.
+  const listed = isVerified ? human.entries.filter((entry) => entry.listed?.email === human.address) : [];
+  const { bans } = await turn.connection.asRoot('listBans', {});
+  const hasBan = listed.some((entry) => bans.some(({ value }) => value === ownerIdOf(entry)));
+  const continued = turn.isBeforeUpgrade ? listed.filter((entry) => entry === invited) : hasBan ? [] : listed;
+  const expected = ofAccount ?? continued.find((entry) => entry === found) ?? continued[0];
   world.require(
     found === expected,
     `${human.name} has signed in as ${found?.name ?? 'a new person'} instead of ${expected?.name ?? 'a new person'}`,
@@ -141,6 +146,40 @@ async function signOutUser(turn: Turn): Promise<void> {
   turn.actAsAnyone('administer');
   await turn.send({ revokeUserSessions: { id: entry.id }, 'shortlink user sign-out': [userArgument(turn, entry)] });
   endSessions(turn, entry);
+  const { actor } = turn.intent;
+  if (actor?.entry !== entry || actor.kind === 'service key') await suspend(turn, entry);
+}
+
+/** The provider creates a group with the person in it, and removes them. */
+async function leaveGroup(turn: Turn): Promise<void> {
+  const { connection, world } = turn;
+  const entry = turn.entry(
+    (one) => isAdmitted(one) && one.provider === world.settings.provider && !one.human.isInvitedWithoutAccount,
+  );
+  const how = turn.choose('how', ['PATCH', 'PUT', 'DELETE']);
+  await patchAccount(turn, entry.human, { displayName: entry.human.name });
+  const members = [{ value: entry.human.scimId }];
+  const displayName = turn.name;
+  const { id } = turn.accept(await connection.scim('POST', 'Groups', { displayName, members })).body as { id: string };
+  const bodies = {
+    PATCH: { Operations: [{ op: 'remove', path: 'members', value: members }] },
+    PUT: { displayName },
+    DELETE: undefined,
+  };
+  turn.accept(await connection.scim(how, `Groups/${id}`, bodies[how]));
+  endSessions(turn, entry);
+  await suspend(turn, entry);
+}
+
+/** Checks that the keys of a person stop working. They may work again after the next sign-in. */
+async function suspend(turn: Turn, entry: Entry): Promise<void> {
+  const { world, connection, intent } = turn;
+  if (!turn.hasRelease('unreleased')) return;
+  intent.suspended.add(entry.human);
+  await connection.driver.advance(freshMs);
+  for (const key of world.people.credentials.filter((one) => one.entry === entry))
+    if (['personal key', 'team key', 'held key'].includes(key.kind))
+      world.require((await key.observe()) === undefined, `${key.name} works although ${entry.name} is suspended`);
 }
 
 function endSessions({ world: { people }, intent }: Turn, entry: Entry): void {
@@ -162,12 +201,26 @@ export async function patchAccount(turn: Turn, human: Human, value: object): Pro
   );
 }
 
-/** The provider renames an account. The address of a guest is changed by an administrator, with a merge. */
+/** The provider renames an account. */
 async function changeAddress(turn: Turn): Promise<void> {
   const { human } = turn.entry((one) => isAdmitted(one) && one.human.entries.every(({ provider }) => provider));
   const address = `${turn.name}@example.com`;
   await patchAccount(turn, human, { userName: address });
   human.address = address;
+}
+
+/** An administrator changes the address of an invited person. */
+async function editAddress(turn: Turn): Promise<void> {
+  const entry = turn.entry(
+    (one) => isAdmitted(one) && one.provider === undefined && one.human.entries.length === 1 && !one.human.scimId,
+  );
+  const email = `${turn.name}@example.com`;
+  turn.actAsAnyone('administer');
+  await turn.send({
+    updateUser: { id: entry.id, body: { email } },
+    'shortlink user update': [userArgument(turn, entry), '--email', email],
+  });
+  entry.human.address = email;
 }
 
 /** A new colleague gets the address of someone who was deleted, or who has another address now. */
@@ -189,10 +242,11 @@ async function changeProvider(turn: Turn): Promise<void> {
   const { people, settings } = turn.world;
   turn.onlyIf(settings.provider === 'first' && people.entries.some(({ provider }) => provider !== undefined));
   await restart(turn, { provider: 'second' });
-  // The new provider decides who may sign in. The credentials that a deactivation revoked must stay revoked.
+  // A guest can be invited again. The credentials that a deactivation revoked must stay revoked.
   for (const human of people.humans.filter(({ offboarded }) => offboarded === 'deactivated')) {
-    human.offboarded = undefined;
-    for (const entry of human.entries) entry.isWithdrawn = false;
+    const readmitted = human.entries.filter(({ provider }) => provider === undefined || turn.isBeforeUpgrade);
+    for (const entry of readmitted) entry.isWithdrawn = false;
+    human.offboarded = readmitted.length === human.entries.length ? undefined : 'disabled';
   }
   for (const { human, provider } of people.entries) {
     if (provider === undefined) continue;
@@ -208,6 +262,8 @@ export const signInSteps = {
   singleSignOn: { weight: 6, run: singleSignOn },
   signOut: { weight: 1, run: signOut },
   signOutUser: { weight: 1, run: signOutUser },
+  leaveGroup: { weight: 1, since: 'unreleased', run: leaveGroup },
+  editAddress: { weight: 1, since: 'unreleased', run: editAddress },
   changeAddress: { weight: 2, since: '0.8', run: changeAddress },
   passAddressOn: { weight: 10, since: '0.8', run: passAddressOn },
   changeProvider: { weight: 1, since: '0.8', run: changeProvider },

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resolves each kind of credential to its principal.
 import { hash } from 'node:crypto';
-import type { Role } from '@shortlink/common/people/roles.ts';
 import { revocationLimits } from '@shortlink/common/people/token-id.ts';
 import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 import { apiKeyPrefix } from '../../services/people/api-keys.ts';
@@ -19,7 +18,7 @@ import type { Principal, SignedTokens } from './principals.ts';
 import { principalOfApiKey } from './roles.ts';
 import type { SignedToken } from './signed-token.ts';
 import { withSelectedTeam } from './team-principals.ts';
-import { limitedTo, principalOfPersonalKey, principalOfUser } from './user-principals.ts';
+import { principalOfKey, principalOfUser } from './user-principals.ts';
 
 export interface StoredCredentials {
   readonly apiKeys: ApiKeys;
@@ -62,7 +61,7 @@ export const certificatePrincipal = scopedPrincipal({ name: 'client certificate'
 export class PrincipalResolver {
   readonly #sources: Sources;
   readonly #bearers = new WeakMap<Credentials, Bearer>();
-  readonly #keyPrincipals = new WeakMap<ApiKey, { readonly limit: Role | undefined; readonly principal: Principal }>();
+  readonly #keyPrincipals = new WeakMap<ApiKey, Principal>();
   #index: TokenIndex | undefined;
 
   constructor(sources: Sources) {
@@ -157,27 +156,18 @@ export class PrincipalResolver {
     const key = id === undefined ? undefined : stored?.apiKeys[lookup](id);
     if (stored === undefined || key === undefined) return undefined;
     const userId = key.userId ?? stored.apiKeys.holderIdOf(key);
-    if (userId === undefined) return stored.apiKeys.isUnbound(key) ? undefined : this.#ofKeyWithin(key, undefined);
+    if (userId === undefined) return stored.apiKeys.isUnbound(key) ? undefined : this.#ofApplicationKey(key);
     const ignoresAbsence = lookup === 'active';
     const user = stored.users.peek(userId);
-    const role = user && stored.users.roleOf(user);
-    if (user === undefined || role === undefined || keySuspension(stored, key, { ignoresAbsence }) !== undefined)
-      return undefined;
-    const principal =
-      key.userId === undefined ? this.#ofKeyWithin(key, role) : principalOfPersonalKey(stored, key, userId);
+    if (user === undefined || keySuspension(stored, key, { ignoresAbsence }) !== undefined) return undefined;
+    const principal = principalOfKey(stored, key, user);
     const untilMs = ignoresAbsence ? Infinity : (stored.users.keysValidUntilMs(user) ?? 0);
     return principal && untilMs < principal.expiresAtMs ? { ...principal, expiresAtMs: untilMs } : principal;
   }
 
-  /** `limit` is the role of the key's holder. The key of an application has none. */
-  #ofKeyWithin(key: ApiKey, limit: Role | undefined): Principal {
-    const cached = this.#keyPrincipals.get(key);
-    if (cached !== undefined && cached.limit === limit) return cached.principal;
-    const principal =
-      limit === undefined
-        ? { ...principalOfApiKey(key), isApplication: true }
-        : principalOfApiKey(limitedTo(key, limit));
-    this.#keyPrincipals.set(key, { limit, principal });
+  #ofApplicationKey(key: ApiKey): Principal {
+    const principal = this.#keyPrincipals.get(key) ?? { ...principalOfApiKey(key), isApplication: true };
+    this.#keyPrincipals.set(key, principal);
     return principal;
   }
 

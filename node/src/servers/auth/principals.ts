@@ -37,10 +37,12 @@ export interface Principal {
   readonly issuerCreatorId?: string | undefined;
   /** Set if the request selected a team that the principal does not belong to. Such a request must be rejected. */
   readonly deniedTeam?: string | undefined;
-  /** The person behind a session or a personal key. `id` has no `user:` prefix. */
+  /** The person behind a session or a key. `id` has no `user:` prefix. */
   readonly user?:
     | { readonly id: string; readonly groups: readonly string[]; readonly sessionEpoch?: string | undefined }
     | undefined;
+  /** Set for a key that an administrator created for that person. It does not reach their other keys. */
+  readonly isHeld?: boolean;
   /** How that person signs in. */
   readonly signInMethod?: 'oidc' | 'invitation' | undefined;
   /** That person's own creator ID. It is also set for their signed tokens, and while they act for a team. */

@@ -34,18 +34,20 @@ export function principalOfUser(users: Users, userId: string): Principal | undef
   return principals.get(user);
 }
 
-/** The key must not be suspended. */
-export function principalOfPersonalKey(
+/** A key acts as its person, and a held one only within its own role or grants. The key must not be suspended. */
+export function principalOfKey(
   { users, teams }: { readonly users: Users; readonly teams: Teams },
   key: ApiKey,
-  userId: string,
+  user: User,
 ): Principal | undefined {
-  const principal = principalOfUser(users, userId);
-  if (principal === undefined) return undefined;
-  const { id, expiresAtMs, requestsPerMinute } = principalOfApiKey(key);
-  const own = { ...principal, id, signInMethod: undefined, requestsPerMinute, expiresAtMs };
-  const team = teamNameOf(key.creatorId);
-  return team === undefined ? own : actingFor(teams, team, own);
+  const person = principalOfUser(users, user.id);
+  const role = users.roleOf(user);
+  if (person === undefined || role === undefined) return undefined;
+  const isHeld = key.userId === undefined;
+  const own = principalOfApiKey(isHeld ? limitedTo(key, role) : { ...key, role, creatorId: creatorIdOf(user) });
+  const principal = { ...own, name: person.name, user: person.user, personCreatorId: person.personCreatorId, isHeld };
+  const team = isHeld ? undefined : teamNameOf(key.creatorId);
+  return team === undefined ? principal : actingFor(teams, team, principal);
 }
 
 /** Returns a held key with only the permissions that its holder's role also has. */

@@ -75,10 +75,10 @@ test('an account deactivates the guest at its address only when it becomes inact
 
 test('a deactivation that races with a change of the externalId covers the new one', async () => {
   const patch = await provision('alee');
-  const set = api.users.deactivations.set.bind(api.users.deactivations);
-  vi.spyOn(api.users.deactivations, 'set').mockImplementationOnce(async (...request) => {
+  const add = api.users.deactivations.add.bind(api.users.deactivations);
+  vi.spyOn(api.users.deactivations, 'add').mockImplementationOnce(async (...request) => {
     await patch({ externalId: 'new' });
-    return set(...request);
+    return add(...request);
   });
   expect(await patch({ active: false })).toMatchObject({ body: { externalId: 'new', active: false } });
   await expect(signInAs('new')).rejects.toThrow('deactivated');

@@ -3,6 +3,7 @@ import { createHash, generateKeyPairSync } from 'node:crypto';
 import { roles } from '@shortlink/common/people/roles.ts';
 import { hmacSha256 } from '../../adapters/hmac.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
+import { SystemRandom } from '../../adapters/system/system-random.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import type { ChunkMaintenance } from '../../ports/chunk-maintenance.ts';
 import { EventService } from '../../services/admin/audit-log/events.ts';
@@ -127,11 +128,12 @@ export function fakeServices(
   declared?: ServiceDependencies['declared'],
   settings: NodeSettings = {},
 ) {
-  const shards = new FakeShards(['i']);
+  const { shards = new FakeShards(['i']) } = settings;
   shards.eventsKeepMs = eventsKeepMs;
   const jobs = new FakeMaintenance(shards);
   const services = servicesOver(
-    { ...fakeDependencies(shards), declared },
+    // The fake random source would repeat the IDs of the earlier services.
+    { ...fakeDependencies(shards), ...(settings.shards && { random: new SystemRandom() }), declared },
     hasObjectStore ? jobs : undefined,
     eventsKeepMs,
     settings,
@@ -150,6 +152,8 @@ function clickServices(
 
 /** What a real node derives from its options. */
 interface NodeSettings {
+  /** The data of earlier services, as after a restart. */
+  readonly shards?: FakeShards | undefined;
   readonly keys?: TokenKeys;
   readonly linkPolicy?: LinkPolicy;
   readonly policy?: Partial<UserPolicy>;
@@ -188,14 +192,15 @@ export function servicesOver(
     bans: newBanService({ ...dependencies, search, policy: linkPolicy }),
   };
   const clicks = clickServices({ ...dependencies, links, search, reader: newClickReader(dependencies) });
+  const scimUsers = new ScimUsers(dependencies, { ...stored, ...clicks });
   return {
     ...stored,
     managedKeys: new ManagedKeys(dependencies, stored.apiKeys),
     presets: new Presets(dependencies),
-    scimGroups: new ScimGroups(dependencies),
+    scimGroups: new ScimGroups(dependencies, { ...stored, scimUsers }),
     owners: new Owners({ ...dependencies, ...stored, ...clicks, links }),
     invitations: new Invitations(dependencies, { ...stored, ...clicks }),
-    scimUsers: new ScimUsers(dependencies, { ...stored, ...clicks }),
+    scimUsers,
     authenticator: newAuthenticator(
       () => testTokens,
       false,
@@ -266,13 +271,15 @@ export async function startApi({
   hasObjectStore,
   eventsKeepMs,
   userOptions: policy = {},
+  restartedShards: shards,
   ...options
 }: Partial<ApiServerOptions> & {
   readonly hasObjectStore?: boolean;
   readonly eventsKeepMs?: number;
   readonly userOptions?: Partial<UserPolicy>;
+  readonly restartedShards?: FakeShards;
 } = {}): Promise<ApiFixture> {
-  const services = fakeServices(hasObjectStore, eventsKeepMs, undefined, { policy });
+  const services = fakeServices(hasObjectStore, eventsKeepMs, undefined, { policy, shards });
   const errors: unknown[] = [];
   const server = new ApiServer({
     ...services,

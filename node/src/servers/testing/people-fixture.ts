@@ -56,7 +56,8 @@ export async function rolesOf(...clients: readonly Methods[]): Promise<unknown[]
 export async function startPeople(options: Parameters<typeof startApi>[0] = {}) {
   const api = await startApi({ eventsKeepMs: 90 * dayMs, ...options });
   onTestFinished(async () => api.server.close());
-  api.shards.nowMs = Date.now();
+  api.shards.nowMs = Math.max(Date.now(), options.restartedShards?.nowMs ?? 0);
+  const policy = { ...userPolicy, ...options.userOptions, groupsClaim: 'groups' };
   const browser = (headers: Readonly<Record<string, string>> = {}): Methods => clientOf(api.origin, headers);
   const using = ({ token }: { readonly token?: string }): Methods => browser({ authorization: `Bearer ${token}` });
   const admin = using({ token: adminToken });
@@ -84,12 +85,8 @@ export async function startPeople(options: Parameters<typeof startApi>[0] = {}) 
     },
     singleSignOn: async (changes: Claims = {}, subject = 'ann') => {
       const claims = { email, email_verified: true, groups: ['members'], ...changes };
-      const identity = { issuer: userPolicy.issuer, subject, claims, userInfo: async () => ({}) };
-      const { token } = await signIn(
-        api,
-        await profileOf(identity, { ...userPolicy, groupsClaim: 'groups' }),
-        Infinity,
-      );
+      const identity = { issuer: policy.issuer, subject, claims, userInfo: async () => ({}) };
+      const { token } = await signIn(api, await profileOf(identity, policy), Infinity);
       return browser({ cookie: `shortlink-session=${token}` });
     },
     read: async ({ token }: { readonly token: string }) => statusOf(browser().readSharedReport({ body: { token } })),

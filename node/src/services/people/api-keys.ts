@@ -205,7 +205,7 @@ export class ApiKeys {
   /** Changes whom a key belongs to. The grants for its creator ID follow that ID. */
   async reassign(
     id: string,
-    changes: Partial<Pick<ApiKey, 'creatorId' | 'holderId' | 'isApplication'>>,
+    changes: Partial<Pick<ApiKey, 'creatorId' | 'holderId' | 'isApplication' | 'createdBy'>>,
     options: WriteOptions,
   ): Promise<ApiKey> {
     return this.#modify(id, options, (key = notFound(id)) => {
@@ -245,7 +245,10 @@ export class ApiKeys {
   async update(id: string, changes: ApiKeyChanges, options: WriteOptions): Promise<ApiKey> {
     const { expiresAtMs: atMs, requestsPerMinute: rate } = changes;
     if (atMs === undefined && rate === undefined && changes.role === undefined)
-      throw new ServiceError('invalid', 'nothing to change; specify expiresAt or requestsPerMinute');
+      throw new ServiceError(
+        'invalid',
+        'nothing to change; specify expiresAt, requestsPerMinute, application or takeOver',
+      );
     const nowMs = this.#dependencies.clock.nowMs();
     if (typeof atMs === 'number' && atMs > nowMs) checkExpiry(atMs, nowMs);
     return this.#modify(id, options, (key = notFound(id)) => {

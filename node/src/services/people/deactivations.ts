@@ -12,6 +12,12 @@ import type { RecordStore } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 
+/** An account at a provider. Without `issuer`, it is one of the configured provider. */
+export interface Account {
+  readonly externalId: string | undefined;
+  readonly issuer?: string | undefined;
+}
+
 export interface Deactivation {
   readonly atMs: number;
   /** Set until the audit events have been recorded, so that the retry of a failed request records them. */
@@ -22,8 +28,8 @@ const isDeactivation = hasFields<Deactivation>({ atMs: isCount, isUnaudited: isO
 
 const idBytes = 12;
 
-/** The record under this ID, which SCIM rejects, says that an administrator has signed in through the provider. */
-export const invitedAdminsId = '';
+/** The record of this account, which SCIM rejects, says that an administrator has signed in through the provider. */
+export const invitedAdmins = { externalId: '' } as const;
 
 /** All methods throw ServiceError. */
 export class Deactivations {
@@ -33,7 +39,7 @@ export class Deactivations {
 
   constructor(dependencies: ServiceDependencies, issuer: string) {
     this.#dependencies = dependencies;
-    this.#issuer = bareIssuer(issuer);
+    this.#issuer = issuer;
     this.#store = newRecordStore(dependencies, jsonRecords('deactivation', isDeactivation));
   }
 
@@ -41,21 +47,25 @@ export class Deactivations {
     return (await this.#store.get(this.#idOf(externalId), linearizable({ deadlineMs })))?.value;
   }
 
-  async has(externalId: string | undefined, options: CallOptions): Promise<boolean> {
-    return externalId !== undefined && (await this.get(externalId, options)) !== undefined;
+  async has({ externalId, issuer }: Account, { deadlineMs }: CallOptions): Promise<boolean> {
+    if (externalId === undefined) return false;
+    return (await this.#store.get(this.#idOf(externalId, issuer), linearizable({ deadlineMs }))) !== undefined;
   }
 
   /** Reads all records, and returns a synchronous form of `get`. */
-  async loadAll(options: CallOptions): Promise<(externalId: string | undefined) => Deactivation | undefined> {
+  async loadAll(options: CallOptions): Promise<(account: Account) => Deactivation | undefined> {
     const records = new Map((await allRecords(this.#store, options)).map(({ id, value }) => [id, value]));
-    return (externalId) => (externalId === undefined ? undefined : records.get(this.#idOf(externalId)));
+    return ({ externalId, issuer }) =>
+      externalId === undefined ? undefined : records.get(this.#idOf(externalId, issuer));
   }
 
-  async set(externalId: string, isDeactivated: boolean, { deadlineMs, actor }: WriteOptions): Promise<void> {
-    const id = this.#idOf(externalId);
+  async add(externalId: string, { deadlineMs, actor }: WriteOptions): Promise<void> {
     const atMs = Math.floor(this.#dependencies.clock.nowMs());
-    if (isDeactivated) await this.#store.put(id, { atMs, isUnaudited: true }, { deadlineMs, actor });
-    else await this.#store.delete(id, { deadlineMs, actor });
+    await this.#store.put(this.#idOf(externalId), { atMs, isUnaudited: true }, { deadlineMs, actor });
+  }
+
+  async remove({ externalId, issuer }: Account, { deadlineMs, actor }: WriteOptions): Promise<void> {
+    if (externalId !== undefined) await this.#store.delete(this.#idOf(externalId, issuer), { deadlineMs, actor });
   }
 
   async markAudited(externalId: string, options: WriteOptions): Promise<void> {
@@ -67,7 +77,8 @@ export class Deactivations {
   }
 
   /** Includes the issuer, because another provider may use the same ID for someone else. */
-  #idOf(externalId: string): string {
-    return toHex(this.#dependencies.sha256(utf8(JSON.stringify([this.#issuer, externalId]))).subarray(0, idBytes));
+  #idOf(externalId: string, issuer = this.#issuer): string {
+    const account = JSON.stringify([bareIssuer(issuer), externalId]);
+    return toHex(this.#dependencies.sha256(utf8(account)).subarray(0, idBytes));
   }
 }

@@ -22,7 +22,7 @@ export interface Belongings {
   readonly keys: readonly ApiKey[];
   /** Like `keys`, including the revoked ones. */
   readonly keysEver: readonly ApiKey[];
-  /** The other entries at the person's addresses. */
+  /** The other people at the person's addresses. */
   readonly duplicates: readonly User[];
   /** The names under which the person, and each admin key that derives from them, created things. */
   readonly authors: ReadonlySet<string>;
@@ -40,6 +40,8 @@ export function isEnabled({ disabled, isDeactivated }: User): boolean {
 class Directory {
   /** In ID order. */
   readonly people: readonly User[];
+  /** The tombstones of the people who were deleted. */
+  readonly deleted: readonly User[];
   readonly keys: readonly ApiKey[];
   readonly #apiKeys: ApiKeys;
   readonly #peopleAt: Lookup<User>;
@@ -49,6 +51,7 @@ class Directory {
 
   constructor({ apiKeys }: PeopleStores, records: readonly User[], keys: readonly ApiKey[]) {
     this.people = records.filter(isLive).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+    this.deleted = records.filter((user) => !isLive(user) && user.mergedInto === undefined);
     this.keys = keys;
     this.#apiKeys = apiKeys;
     this.#keysHeldBy = indexBy(keys, (key) => [apiKeys.holderIdOf(key)]);

@@ -50,9 +50,9 @@ export async function integrationsOf(
   };
 }
 
-export function webhooksBy(
+export function webhooksBy<T extends Pick<WebhookStatus, 'authors'>>(
   authors: Belongings['authors'],
-  webhooks: readonly WebhookStatus[],
-): readonly WebhookStatus[] {
+  webhooks: readonly T[],
+): readonly T[] {
   return webhooks.filter((webhook) => webhook.authors.some((name) => authors.has(name)));
 }

@@ -17,7 +17,8 @@ import { hashOf, newId, newToken } from '../shared/secrets.ts';
 import { isEnabled } from './directory.ts';
 import { inheritReports } from './held-keys.ts';
 import { bindKey } from './key-migration.ts';
-import { listedAt, nextIdAt, requirePerson } from './people.ts';
+import { hasPeopleLevel } from './people-level.ts';
+import { describePerson, listedAt, nextIdAt, requirePerson } from './people.ts';
 import type { NewSession } from './sessions.ts';
 import { personSuspension } from './suspensions.ts';
 import { deleteSessions } from './user-lifecycle.ts';
@@ -36,9 +37,16 @@ interface NewUser {
   readonly adoptedId?: string | undefined;
 }
 
-interface Terms {
-  readonly issuerId: string;
+export type Issuer = Pick<Invitation, 'issuerId' | 'issuerProof'>;
+
+interface Terms extends Issuer {
   readonly expiresAtMs: number | undefined;
+}
+
+interface Changes {
+  readonly name?: string | undefined;
+  readonly role?: Role | undefined;
+  readonly email?: string | undefined;
 }
 
 export interface IssuedInvitation {
@@ -54,8 +62,8 @@ interface FirstInvitation extends IssuedInvitation, Pick<User, 'creatorId'> {
 interface Attempt {
   readonly token: string;
   readonly retryKey?: string;
-  /** Whether the principal with this ID is still an administrator. */
-  readonly isAdmin: (issuerId: string) => Promise<boolean>;
+  /** Whether the credential that created an invitation is still an administrator's. */
+  readonly isAdmin: (issuer: Issuer) => Promise<boolean>;
 }
 
 const dayMs = 86_400_000;
@@ -92,6 +100,7 @@ export class Invitations {
     await stores.teams.requireAll(teams, options);
     await this.#requireNoProviderUser(user, options);
     const existing = people.find((one) => one.id !== stores.users.idOf(one));
+    if (existing !== undefined && !isEnabled(existing)) throw noAccess(existing);
     const stored = existing ?? (await stores.users.add(user, options));
     // The random epoch shows whether this request created the user.
     if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)
@@ -118,6 +127,7 @@ export class Invitations {
     if (!isEnabled(user)) throw noAccess(user);
     await this.#requireNoProviderUser(user, options);
     if (isReturning) await this.#leaveProvider(user, role, options);
+    else if (role !== undefined && stores.users.roleOf(user) === undefined) await this.assign(user, { role }, options);
     await inheritReports(stores, user, options);
     return this.#issue(user.id, { ...terms, expiresAtMs }, options);
   }
@@ -134,15 +144,25 @@ export class Invitations {
     );
   }
 
-  /** Changes what the provider would otherwise decide. */
-  async assign(
-    { id }: User,
-    { name, role }: { readonly name: string | undefined; readonly role: Role | undefined },
-    options: WriteOptions,
-  ): Promise<User> {
-    return this.#stores.users.modify(id, options, (user = userNotFound(id)) => {
-      const invited = invitedPart(user);
-      return { ...user, name: name ?? user.name, invited: { ...invited, role: role ?? invited.role } };
+  /** Changes what the provider would otherwise decide. A former provider no longer decides the address. */
+  async assign({ id }: User, { name, role, email }: Changes, options: WriteOptions): Promise<User> {
+    const { users } = this.#stores;
+    const address = email === undefined ? undefined : normalAddress(email);
+    const listed = await listedAt(this.#stores, [address], options);
+    const other = listed.find((one) => one.id !== id && !users.hasUnverifiedAddress(one));
+    if (other !== undefined && !listed.some((one) => one.id === id)) {
+      const message = `the address ${address} already belongs to ${describePerson(other)}; merge the two if they are one person`;
+      throw new ServiceError('conflict', message, { field: 'email' });
+    }
+    return users.modify(id, options, (user = userNotFound(id)) => {
+      const invited = users.isProviderGone(user) && role === undefined ? undefined : invitedPart(user);
+      return {
+        ...user,
+        ...(address !== undefined && { email: address, isEmailUnverified: undefined, isEmailConfirmed: true }),
+        // A person without a name is listed under their address.
+        name: name ?? (user.name === user.email ? address : undefined) ?? user.name,
+        invited: invited && { ...invited, role: role ?? invited.role },
+      };
     });
   }
 
@@ -153,7 +173,8 @@ export class Invitations {
     const user = (await users.find(userId, linearizable(options))) ?? invalidInvitation();
     const invitation = this.#invitationFor(user, attempt);
     if (user.isDeactivated) invalidInvitation();
-    const suspension = personSuspension(users, user);
+    // A suspension revokes the unused URL, so this one is newer, and ends it.
+    const suspension = personSuspension(users, { ...user, suspendedAtMs: undefined });
     if (suspension !== undefined) throw new ServiceError('preconditionFailed', suspension, { reason: 'suspended' });
     // A browser that renews its session has replaced the issuing one by the time that it retries.
     if (invitation.acceptedBy !== undefined) return user;
@@ -175,7 +196,12 @@ export class Invitations {
       const nowMs = this.#nowMs();
       const acceptedBy = hashOf(this.#dependencies, attempt.retryKey);
       const invitation = { ...unused, acceptedBy, expiresAtMs: nowMs + retryWindowMs };
-      return { ...user, lastSignInAtMs: nowMs, invited: { ...invitedPart(user), invitation } };
+      return {
+        ...user,
+        lastSignInAtMs: nowMs,
+        suspendedAtMs: undefined,
+        invited: { ...invitedPart(user), invitation },
+      };
     });
     const { role, sessionEpoch, invitation } = invitedPart(accepted);
     const method = invitation?.sessionId === undefined ? 'invitation' : 'device';
@@ -219,11 +245,11 @@ export class Invitations {
   /** Without this check, someone who is about to lose access could keep a URL for later. */
   async #hasIssuer(
     user: StoredUser,
-    { issuerId, sessionId }: Invitation,
+    { sessionId, ...issuer }: Invitation,
     isAdmin: Attempt['isAdmin'],
     options: WriteOptions,
   ): Promise<boolean> {
-    if (sessionId === undefined) return isAdmin(issuerId);
+    if (sessionId === undefined) return isAdmin(issuer);
     return (await this.#stores.sessions.list(principalIdsOf(user), options)).some(({ id }) => id === sessionId);
   }
 
@@ -250,7 +276,8 @@ export class Invitations {
     options: WriteOptions,
   ): Promise<IssuedInvitation> {
     const token = newToken(this.#dependencies, 'sli', userId);
-    const invitation = { ...terms, hash: hashOf(this.#dependencies, token), rebuilds: this.#rebuilds() };
+    const issuerProof = hasPeopleLevel(this.#dependencies) ? terms.issuerProof : undefined;
+    const invitation = { ...terms, issuerProof, hash: hashOf(this.#dependencies, token), rebuilds: this.#rebuilds() };
     const inviters = terms.sessionId === undefined ? [defined(options.actor, 'the caller').name] : [];
     await this.#stores.users.modify(userId, options, (user = userNotFound(userId)) => {
       const invited = invitedPart(user);
@@ -289,9 +316,11 @@ export class Invitations {
   }
 
   async #requireNoProviderUser({ email }: StoredUser, options: WriteOptions): Promise<void> {
-    if (email === undefined) return;
-    const other = await this.#stores.users.providerUserAt(normalAddress(email), options);
-    if (other !== undefined) throw usesProvider(other);
+    const { users } = this.#stores;
+    const other = (await listedAt(this.#stores, [email], options)).find(
+      (user) => !user.invited && !users.hasUnverifiedAddress(user) && users.externalIdOf(user) !== undefined,
+    );
+    if (other !== undefined) throw other.disabled ? noAccess(other) : usesProvider(other);
   }
 
   #requireEnabled(): void {
@@ -320,13 +349,17 @@ function invitedPart(user: StoredUser): Invited {
 function usesProvider({ name, email = name }: StoredUser): ServiceError {
   return new ServiceError(
     'preconditionFailed',
-    `${email} uses single sign-on, so the provider signs them in and decides their name and role`,
+    `${email} uses single sign-on, so the provider signs them in and decides their name, address and role`,
   );
 }
 
-function noAccess({ name, disabled }: StoredUser): ServiceError {
-  const fix = disabled ? 'disabled; enable them first' : 'deactivated; reactivate them at the identity provider first';
-  return new ServiceError('preconditionFailed', `${name} is ${fix}`);
+function noAccess({ name, email = name, invited, disabled }: StoredUser): ServiceError {
+  const state =
+    invited && !disabled ? 'deactivated; reactivate them at the identity provider' : 'disabled; enable them';
+  return new ServiceError(
+    'preconditionFailed',
+    `${name} is ${state} if they have returned, or delete them if ${email} now belongs to someone else`,
+  );
 }
 
 /** The same error for every cause, because anyone can derive a user ID from an address. */

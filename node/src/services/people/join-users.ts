@@ -48,7 +48,7 @@ export function checkJoin(users: Users, target: User, source: User): void {
   if (areDifferentAccounts(users, target, source))
     throw new ServiceError(
       'preconditionFailed',
-      `${both} are different accounts of the provider; transfer the links instead, and delete the unused entry`,
+      `${both} are different accounts of the provider; transfer the links instead, and delete the unused one`,
     );
   if (isEnabled(target) !== isEnabled(source))
     throw new ServiceError('preconditionFailed', `only one of ${both} has access; disable both or enable both first`);
@@ -71,6 +71,7 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
     isEmailUnverified,
     groups,
     lastSignInAtMs,
+    suspendedAtMs: lead.suspendedAtMs,
     invited: invited && {
       ...invited,
       externalId: linked?.externalId,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Converts the stored keys that name a person without belonging to a stored one (docs/spec/people.md). The migration keeps
-// no state and writes only formats that every supported release reads. Each step recognizes its own result, so it can be
-// repeated after a crash, after a restore and on several nodes at once. The functions throw ServiceError.
+// Converts the stored keys that name a person without belonging to a stored one, and stores the suspension of people whose
+// way to sign in is off (docs/spec/people.md). The migration keeps no state. Each step recognizes its own result, so it can
+// be repeated after a crash, after a restore and on several nodes at once. The functions throw ServiceError.
 import { parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { roles } from '@shortlink/common/people/roles.ts';
 import { callWithin } from '../../ports/deadline.ts';
@@ -15,7 +15,9 @@ import { isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { detachKey, heldKeysOf, isOwnerIdOfPerson } from './held-keys.ts';
 import type { DetachStores } from './held-keys.ts';
-import { addressIn } from './user-record.ts';
+import { hasPeopleLevel } from './people-level.ts';
+import { addressIn, isLive } from './user-record.ts';
+import type { StoredUser } from './user-record.ts';
 
 const roundIntervalMs = 1000;
 const followerIntervalMs = 5000;
@@ -62,17 +64,22 @@ export async function migrateKeys(stores: DetachStores, newCall: () => WriteOpti
   for (const key of keys) await bindKey(stores, key, newCall());
   for (const key of keys.filter(({ isApplication }) => isApplication === true))
     if (await isOwnerIdOfPerson(stores, key.creatorId, newCall())) await detachKey(stores, key, newCall());
-  const people = users.admitsStandIns ? await users.allWithTombstones(newCall()) : [];
+  const people = (await users.allWithTombstones(newCall())).filter(isLive);
   if (people.some((user) => !user.invited && isEnabled(user) && users.roleOf(user) === 'admin'))
     await users.dismissStandIns(newCall());
+  // These people are suspended by the options so far, so other options would give them their access back.
+  const isOff = (user: StoredUser): boolean => (user.invited ? !users.allowsInvitations : users.isProviderGone(user));
+  for (const { id, suspendedAtMs, isStandIn } of people.filter(isOff))
+    if (suspendedAtMs === undefined && isStandIn !== true) await users.suspend(id, newCall(), isOff);
 }
 
-/** Runs the migration on the leader of the first shard, until it has succeeded. */
+/** Runs the migration on the leader of the first shard, until it has succeeded at a level that stores suspensions. */
 export class KeyMigration {
   readonly #tools: ServiceDependencies & JobTools & DetachStores;
   readonly #jobs: JobScheduler;
   /** The monotonic time of the next attempt. */
   #nextMs = -Infinity;
+  #hasRun = false;
 
   constructor(tools: ServiceDependencies & JobTools & DetachStores) {
     this.#tools = tools;
@@ -88,12 +95,16 @@ export class KeyMigration {
     const { shards, clock, onRound } = this.#tools;
     const map = shards.map();
     if (map === undefined || this.#jobs.isStopped || clock.monotonicMs() < this.#nextMs) return;
+    const isFinal = hasPeopleLevel(this.#tools);
+    if (this.#hasRun && !isFinal) return;
     const isLeader = (await ledShards(this.#tools)).some((id) => id === map.shards[0]?.id);
     if (!isLeader) {
       this.#nextMs = clock.monotonicMs() + followerIntervalMs;
       return;
     }
     await migrateKeys(this.#tools, () => callWithin(clock, timeoutMs));
+    this.#hasRun = true;
+    if (!isFinal) return;
     // A stopped scheduler no longer reports its round, so an earlier failure would remain a health problem.
     onRound?.('keyMigration', undefined);
     this.stop();

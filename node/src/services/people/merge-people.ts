@@ -125,7 +125,7 @@ function preview({ users }: OwnerServices, target: User, source: User, callerId:
   if (callerId === source.id && result.invited && signedOutOf(users, target, source) === source)
     throw new ServiceError(
       'preconditionFailed',
-      'this merge would sign you out; merge the other entry into yours instead',
+      'this merge would sign you out; merge the other person into yourself instead',
     );
   return result;
 }
@@ -169,7 +169,7 @@ function holdingWarnings({ domains, keys, leftKeys, grantees, reports }: Holding
         `the API key ${name} (${id}) has a grant for a former creator ID; replace it with a key for ${ownerId}`,
     ),
     ...(reports.some(({ value }) => value.code === undefined)
-      ? ['shared reports of a tag, a campaign or all links cover the matching links of both entries']
+      ? ['shared reports of a tag, a campaign or all links cover the matching links of both people']
       : []),
   ];
 }

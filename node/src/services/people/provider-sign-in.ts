@@ -3,22 +3,26 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
+import { bannedValues } from '../links/write/restrictions.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { inheritReports, vacateId } from './held-keys.ts';
 import type { DetachStores } from './held-keys.ts';
 import { listedAt } from './people.ts';
+import type { ScimUsers } from './scim-users.ts';
 import type { NewSession } from './sessions.ts';
 import { deleteSessions, revokeLeftovers } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import type { Profile, SignInProfile } from './user-policy.ts';
-import { addressIn, hasOnlyKeys } from './user-record.ts';
+import { hasOnlyKeys } from './user-record.ts';
 import type { User } from './users.ts';
+
+type SignInStores = UserStores & DetachStores & { readonly scimUsers: ScimUsers };
 
 const shownGroups = 20;
 
 /** Records a sign-in, and returns the user with the token of a new session. @throws SignInError, ServiceError */
 export async function signIn(
-  stores: UserStores & DetachStores,
+  stores: SignInStores,
   profile: SignInProfile,
   deadlineMs: number,
   userAgent?: string,
@@ -27,8 +31,8 @@ export async function signIn(
   const role = users.roleOf(profile);
   const hasRole = role !== undefined;
   const known = await users.withAccount(profile, { deadlineMs });
-  const invited = hasRole && known === undefined ? await invitedAt(stores, profile, { deadlineMs }) : undefined;
-  const person = known ?? invited;
+  const earlier = hasRole && known === undefined ? await earlierPeople(stores, profile, { deadlineMs }) : [];
+  const person = known ?? (await continuedOf(stores, earlier, profile, { deadlineMs }));
   const id = person?.id ?? users.idOf(profile);
   const name = `${userPrefix}${id}`;
   const options = { deadlineMs, actor: { name } };
@@ -41,16 +45,11 @@ export async function signIn(
       isKnown ? name : undefined,
     );
   if (hasRole && !isKnown) {
-    await applyWithdrawals(stores, profile, name, options);
+    if (earlier.length > 0) await stores.bans.extendToOwner(earlier.map(creatorIdOf), name, options);
     await revokeLeftovers(stores, id, options);
     await vacateId(stores, id, options);
   }
-  if (person?.invited !== undefined) {
-    if (!hasRole) throw noRole(profile, name);
-    if (person.disabled) throw disabledAccount(name);
-    await inheritReports(stores, person, options);
-    await deleteSessions(stores, person, options);
-  }
+  if (person !== undefined) await leaveFormerAccess(stores, person, profile, options);
   const keepKnown = fallbackTo(stores, known, profile);
   // A known user is updated even without a role, so that their keys lose access too. Strangers leave no record.
   const user = hasRole || isKnown ? await users.record(profile, options, person?.id).catch(keepKnown) : undefined;
@@ -60,25 +59,74 @@ export async function signIn(
   return { user, ...(await sessions.create({ id: name, token: '', role, method: 'oidc', userAgent }, options)) };
 }
 
-/**
- * A person gets another account when the provider or its client is replaced, so a new account is disabled or banned if
- * someone at its address is. An address that is reported as unverified may be anyone's, and has no such effect.
- */
-async function applyWithdrawals(
-  stores: DetachStores,
-  { email, isEmailUnverified }: Profile,
-  creatorId: string,
+/** Ends the sessions of a person who had another way to sign in or no access, because those must not return. */
+async function leaveFormerAccess(
+  stores: UserStores,
+  person: User,
+  profile: Profile,
   options: WriteOptions,
 ): Promise<void> {
+  const { users } = stores;
+  const name = `${userPrefix}${person.id}`;
+  const isMoving = person.invited !== undefined || users.isProviderGone(person);
+  if (isMoving) {
+    if (users.roleOf(profile) === undefined) throw noRole(profile, name);
+    if (person.disabled || person.isDeactivated) throw disabledAccount(name);
+    await inheritReports(stores, person, options);
+  }
+  if (isMoving || users.roleOf(person) === undefined) await deleteSessions(stores, person, options);
+}
+
+/**
+ * Returns the people at the address of a new account, which is denied if one of them is disabled. An address that is
+ * reported as unverified may be anyone's, and has no such effect.
+ */
+async function earlierPeople(
+  stores: UserStores,
+  { email, isEmailUnverified }: Profile,
+  options: WriteOptions,
+): Promise<readonly User[]> {
+  const { users } = stores;
   const listed = isEmailUnverified === true ? [] : await listedAt(stores, [email], options);
-  const people = listed.filter((user) => !stores.users.hasUnverifiedAddress(user));
-  if (people.some(({ disabled }) => disabled))
+  const people = listed.filter((user) => !users.hasUnverifiedAddress(user));
+  if (people.some((user) => user.disabled || (user.isDeactivated && users.isProviderGone(user))))
     throw new SignInError(
       'denied',
       'An earlier account with your address is disabled.',
       'An administrator can enable it on the People screen, or delete it if it belonged to someone else.',
     );
-  if (people.length > 0) await stores.bans.extendToOwner(people.map(creatorIdOf), creatorId, options);
+  return people;
+}
+
+/**
+ * Returns the person whom a new account continues: one without an account at this provider, whose address is verified on
+ * both sides. Otherwise, whoever claims an address, before or after its owner, would share that person's links and keys.
+ */
+async function continuedOf(
+  { users, bans, scimUsers }: SignInStores,
+  people: readonly User[],
+  profile: SignInProfile,
+  options: WriteOptions,
+): Promise<User | undefined> {
+  const { verifiedAddress, subject } = profile;
+  if (verifiedAddress === undefined) return undefined;
+  const ownId = users.externalIdOf(profile);
+  const mayContinue = async (user: User): Promise<boolean> => {
+    if (users.confirmedAddressOf(user) !== verifiedAddress) return false;
+    if (user.invited !== undefined) return (user.invited.externalId ?? ownId) === ownId && !users.isLongSuspended(user);
+    if (!users.isProviderGone(user)) return false;
+    // The same subject shows that only the provider's URL has changed.
+    if (user.subject === subject) return true;
+    const { externalId } = users.accountOf(user);
+    return !users.isLongSuspended(user) && !(await scimUsers.hasLeftAddress(externalId, verifiedAddress, options));
+  };
+  const candidates: User[] = [];
+  for (const user of people) if (await mayContinue(user)) candidates.push(user);
+  if (candidates.length === 0) return undefined;
+  const banned = bannedValues(await bans.list(options), 'owner');
+  if (people.some((user) => banned.includes(creatorIdOf(user)))) return undefined;
+  const latestFirst = candidates.toSorted((a, b) => b.lastSignInAtMs - a.lastSignInAtMs);
+  return latestFirst.find((user) => !hasOnlyKeys(user)) ?? latestFirst[0];
 }
 
 /**
@@ -92,16 +140,6 @@ function fallbackTo({ users }: UserStores, known: User | undefined, profile: Pro
     if (hasGroups && users.roleOf(known) === users.roleOf(profile)) return known;
     throw error;
   };
-}
-
-/** Returns the user who was invited at the verified address, unless another account has deactivated them. */
-async function invitedAt(stores: UserStores, profile: SignInProfile, options: WriteOptions): Promise<User | undefined> {
-  const ownId = stores.users.externalIdOf(profile);
-  const people = (await listedAt(stores, [profile.verifiedAddress], options))
-    // The lookup folds all letters, but only those of ASCII may differ here.
-    .filter(({ email }) => addressIn(email) === profile.verifiedAddress)
-    .filter(({ invited }) => invited !== undefined && (invited.externalId ?? ownId) === ownId);
-  return people.find((user) => !hasOnlyKeys(user)) ?? people[0];
 }
 
 function disabledAccount(user: string): SignInError {

@@ -5,18 +5,22 @@ import { includesRole } from '@shortlink/common/people/included-roles.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { teamNameOf } from '@shortlink/common/people/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
+import type { WebhookStatus } from '../admin/webhooks/webhooks.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, isEnabled } from './directory.ts';
 import type { Belongings, PeopleStores } from './directory.ts';
+import { webhooksBy } from './integrations.ts';
+import type { IntegrationServices } from './integrations.ts';
 import { describePerson } from './people.ts';
 import { readOwnGrant } from './role-limits.ts';
 import { isMember } from './teams.ts';
 import type { Team } from './teams.ts';
+import { isLive } from './user-record.ts';
 import type { User } from './users.ts';
 
 export interface RemainingAccess {
-  readonly kind: 'user' | 'apiKey' | 'team';
+  readonly kind: 'user' | 'apiKey' | 'webhook' | 'team';
   readonly id: string;
   readonly message: string;
 }
@@ -32,12 +36,14 @@ interface Withdrawal {
   /** Completes a sentence about the user or key that keeps the access. */
   readonly phrase: string;
   readonly team?: string;
-  /** Set if it applies to creator IDs. A held key can have another one than its holder. */
+  /** Set if it applies to creator IDs, and so to keys. A held key can have another one than its holder. */
   readonly isByCreator?: true;
+  /** Set if it lowers or ends the role. */
+  readonly isOfRole?: true;
 }
 
 export const withdrawals = {
-  everything: (): Withdrawal => ({ isKeptBy: () => true, phrase: 'still has access' }),
+  everything: (): Withdrawal => ({ isKeptBy: () => true, phrase: 'still has access', isOfRole: true }),
   sessions: (user: User): Withdrawal => ({
     isKeptBy: ({ userId }) => userId !== undefined && userId !== user.id,
     phrase: 'was not signed out',
@@ -48,6 +54,7 @@ export const withdrawals = {
         ? limit !== 'admin' && grants.some((grant) => grant !== readOwnGrant(creatorId))
         : !includesRole(limit, role),
     phrase: `is not limited to the role ${limit}`,
+    isOfRole: true,
   }),
   team: (team: Team): Withdrawal => ({
     isKeptBy: (access) => isMember(team, access) || teamNameOf(access.creatorId) === team.name,
@@ -62,31 +69,55 @@ export const withdrawals = {
   }),
 };
 
-/** Returns what a person, their keys, their service keys and their probable duplicates keep. @throws ServiceError */
+/** Returns what a person, their probable duplicates, and their keys and webhooks keep. @throws ServiceError */
 export async function remainingAccess(
-  stores: PeopleStores,
+  stores: PeopleStores & Pick<IntegrationServices, 'webhooks'>,
   user: User,
   withdrawn: readonly Withdrawal[],
   options: WriteOptions,
 ): Promise<readonly RemainingAccess[]> {
   if (withdrawn.length === 0) return [];
-  const all = await stores.apiKeys.listServiceIfAvailable(options);
-  const { keys, duplicates, serviceKeys } = await belongingsOf(stores, user, options, all);
+  const isOfRole = withdrawn.some((withdrawal) => withdrawal.isOfRole);
+  const [all, webhooks] = await Promise.all([
+    stores.apiKeys.listServiceIfAvailable(options),
+    isOfRole ? stores.webhooks.listAuthorsIfAvailable(options) : [],
+  ]);
+  const belongings = await belongingsOf(stores, user, options, all);
+  const { keys, duplicates, serviceKeys } = belongings;
   const kept = withdrawn.flatMap((withdrawal) => {
-    const matches = { people: [user, ...duplicates], keys: [...(withdrawal.isByCreator ? keys : []), ...serviceKeys] };
+    const matches = { people: [user, ...duplicates], keys: withdrawal.isByCreator ? [...keys, ...serviceKeys] : [] };
     return keptBy(stores, matches, withdrawal, user.id);
   });
-  const message = `the service keys of ${describePerson(user)} could not be listed; see shortlink user integrations`;
-  return all === undefined ? [...kept, { kind: 'user', id: user.id, message }] : kept;
+  if (isOfRole) kept.push(...excessOf(stores, user, belongings, webhooks ?? []));
+  const message = `the keys and webhooks of ${describePerson(user)} could not be listed; see shortlink user integrations`;
+  return all && webhooks ? kept : [...kept, { kind: 'user', id: user.id, message }];
 }
 
-/** Returns the service keys that exceed a person's access, until they are revoked or marked as an application's. */
-export function remainingKeys(stores: PeopleStores, user: User, { serviceKeys }: Belongings): readonly ApiKey[] {
-  const role = isEnabled(user) ? stores.users.roleOf(user) : undefined;
+/**
+ * Returns the keys and webhooks that a person has set up, and that have more access than the person has now. The person may
+ * still know a key's token, or control a webhook's receiver.
+ */
+export function excessOf(
+  { users }: PeopleStores,
+  user: User,
+  { serviceKeys, authors }: Belongings,
+  webhooks: readonly Pick<WebhookStatus, 'id' | 'authors'>[],
+): readonly RemainingAccess[] {
+  const role = isEnabled(user) ? users.roleOf(user) : undefined;
+  if (role === 'admin') return [];
   const { isKeptBy } = role === undefined ? withdrawals.everything() : withdrawals.beyondRole(role);
-  return serviceKeys.filter(
-    (key) => !key.isApplication && stores.apiKeys.holderIdOf(key) === undefined && isKeptBy({ ...key, groups: [] }),
-  );
+  const creator = isLive(user) ? describePerson(user) : `the deleted person ${creatorIdOf(user)}`;
+  const item = (kind: 'apiKey' | 'webhook', id: string, label: string): RemainingAccess => ({
+    kind,
+    id,
+    message: `${label} has more access than ${creator}, who set it up`,
+  });
+  return [
+    ...serviceKeys
+      .filter((key) => isKeptBy({ ...key, groups: [] }))
+      .map(({ id, name }) => item('apiKey', id, `the API key ${name} (${id})`)),
+    ...webhooksBy(authors, webhooks).map(({ id }) => item('webhook', id, `the webhook ${id}`)),
+  ];
 }
 
 function keptBy(
@@ -97,7 +128,7 @@ function keptBy(
 ): readonly RemainingAccess[] {
   const people = matches.people.filter(isEnabled).flatMap((user): RemainingAccess | [] => {
     const { id, groups } = user;
-    // An entry without a role counts, because its next sign-in or a change of the options can give it one.
+    // A person without a role counts, because its next sign-in or a change of the options can give it one.
     const role = user.invited?.role ?? users.roleOf(user) ?? 'custom';
     if (!isKeptBy({ userId: id, creatorId: creatorIdOf(user), groups, role })) return [];
     if (id === ownId && team !== undefined)

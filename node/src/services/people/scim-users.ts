@@ -19,7 +19,7 @@ import { hashOf } from '../shared/secrets.ts';
 import type { Deactivation } from './deactivations.ts';
 import { belongingsOf, isEnabled } from './directory.ts';
 import { listedAt } from './people.ts';
-import { deactivate, reactivate } from './user-lifecycle.ts';
+import { deactivate, reactivate, readmit } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
@@ -97,18 +97,30 @@ export class ScimUsers {
   async list(options: CallOptions): Promise<readonly ScimUser[]> {
     const { deactivations } = this.#stores.users;
     const [records, deactivationOf] = await Promise.all([this.#store.all(options), deactivations.loadAll(options)]);
-    const inactive = records.filter(({ value }) => deactivationOf(value.attributes.externalId) !== undefined);
-    const addresses = inactive.flatMap(({ id, value }) => identityOf(id, value.attributes).addresses);
-    const people = await listedAt(this.#stores, addresses, options);
+    const addresses = records.flatMap(({ id, value }) => identityOf(id, value.attributes).addresses);
+    const peopleAt = Map.groupBy(await listedAt(this.#stores, addresses, options), ({ email }) => addressIn(email));
     const accounts = records.map(async ({ id, value }) => {
       const identity = identityOf(id, value.attributes);
+      const people = identity.addresses.flatMap((address) => peopleAt.get(address) ?? []);
       return {
         ...value,
         id,
-        active: await this.#isActive(identity, deactivationOf(identity.externalId), people, options),
+        active: await this.#isActive(identity, deactivationOf(identity), people, options),
       };
     });
     return Promise.all(accounts);
+  }
+
+  /** Whether the account with this `externalId` has addresses, but not this one. */
+  async hasLeftAddress(externalId: string | undefined, address: string, options: CallOptions): Promise<boolean> {
+    const records = await this.#store.find(keysOf({ externalId }), options);
+    const addresses = records.flatMap(({ id, value }) => identityOf(id, value.attributes).addresses);
+    return addresses.length > 0 && !addresses.includes(address);
+  }
+
+  /** Returns the ID of each account by its `externalId`. */
+  async idsByExternalId(options: CallOptions): Promise<ReadonlyMap<string | undefined, string>> {
+    return new Map((await this.#store.all(options)).map(({ id, value }) => [value.attributes.externalId, id]));
   }
 
   /** Returns the accounts that have this name, in any case, or this `externalId`. */
@@ -182,7 +194,7 @@ export class ScimUsers {
     if (active === undefined) {
       if (!isMoved) return [];
       // The account keeps its state under the new ID.
-      if (await stores.users.deactivations.has(old.externalId, options))
+      if (await stores.users.deactivations.has({ externalId: old.externalId }, options))
         return deactivate(stores, attributes.externalId, [], options);
       await reactivate(stores, attributes.externalId, options);
       return [];
@@ -201,6 +213,8 @@ export class ScimUsers {
     const { externalId, addresses } = identity;
     if (active) {
       await reactivate(this.#stores, externalId, options);
+      for (const user of await listedAt(this.#stores, addresses, options))
+        if (this.#isFormerLeaver(identity, user)) await readmit(this.#stores, user, options);
       return [];
     }
     const matched = await deactivate(this.#stores, externalId, addresses, options);
@@ -225,7 +239,7 @@ export class ScimUsers {
   async #withState({ id, value }: AccountRecord, options: CallOptions): Promise<ScimUser> {
     const identity = identityOf(id, value.attributes);
     const deactivation = await this.#stores.users.deactivations.get(identity.externalId, options);
-    const people = deactivation === undefined ? [] : await listedAt(this.#stores, identity.addresses, options);
+    const people = await listedAt(this.#stores, identity.addresses, options);
     return { ...value, id, active: await this.#isActive(identity, deactivation, people, options) };
   }
 
@@ -235,8 +249,14 @@ export class ScimUsers {
     people: readonly User[],
     options: CallOptions,
   ): Promise<boolean> {
-    if (deactivation === undefined || deactivation.isUnaudited === true) return true;
-    return (await this.#unmatchedUser(identity, people, options)) !== undefined;
+    if (deactivation === undefined) return !people.some((user) => this.#isFormerLeaver(identity, user));
+    return deactivation.isUnaudited === true || (await this.#unmatchedUser(identity, people, options)) !== undefined;
+  }
+
+  /** Whether the account has deactivated this user at its address before `oidc.issuer` changed. */
+  #isFormerLeaver({ externalId }: Identity, user: User): boolean {
+    const { users } = this.#stores;
+    return user.isDeactivated && users.isProviderGone(user) && users.accountOf(user).externalId === externalId;
   }
 
   async #unmatchedUser(

@@ -14,15 +14,18 @@ interface Stores extends PeopleStores {
 
 /** Returns undefined if the person has a role. */
 export function personSuspension(users: Users, user: User): string | undefined {
-  const { name, disabled, isDeactivated, invited } = user;
+  const { name, disabled, isDeactivated, invited, suspendedAtMs } = user;
   if (disabled) return `${name} is disabled`;
   if (isDeactivated) return `the identity provider has deactivated ${name}`;
   if (users.roleOf(user) !== undefined) return undefined;
-  if (invited !== undefined)
-    return `invitations are off, so ${name} must use single sign-on, unless an administrator sets auth.invitations=true`;
-  return users.isProviderGone(user)
-    ? `the identity provider of ${name} is no longer configured`
-    : `the identity provider gives ${name} no role`;
+  if (users.isProviderGone(user)) return `the identity provider of ${name} is no longer configured`;
+  if (invited === undefined)
+    return suspendedAtMs === undefined
+      ? `the identity provider gives ${name} no role`
+      : `${name} has been signed out, and must sign in to the console again`;
+  return users.allowsInvitations || user.isStandIn === true
+    ? `${name} must sign in with a new invitation`
+    : `invitations are off, so ${name} must use single sign-on, unless an administrator sets auth.invitations=true and invites them again`;
 }
 
 /** Loads what `keySuspension` needs into the caches. @throws ServiceError */

@@ -3,12 +3,11 @@
 // its user, so one write ends their access. The credentials are also revoked, and again before the user is readmitted, so
 // that none of them returns. All functions throw ServiceError.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { principalIdOf } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
-import { belongingsOf } from './directory.ts';
+import { belongingsOf, isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { heldKeysOf, revokeKeys } from './held-keys.ts';
 import type { KeyStores } from './held-keys.ts';
@@ -38,15 +37,25 @@ export async function disableUser(
 }
 
 export async function enableUser(stores: UserStores, user: User, options: WriteOptions): Promise<User> {
-  if (user.isDeactivated)
+  const { users } = stores;
+  if (user.isDeactivated && !users.isProviderGone(user))
     throw new ServiceError(
       'preconditionFailed',
       `the identity provider has deactivated user ${user.id}; reactivate them there`,
     );
-  if (!user.disabled) return user;
+  if (isEnabled(user)) return user;
+  await readmit(stores, user, options);
+  return users.setDisabled(user.id, false, options);
+}
+
+/** Repeats the revocations, and undoes the deactivation by a former provider. */
+export async function readmit(stores: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
+  const { users } = stores;
   await revokeAll(stores, user, options);
-  await stores.users.endInvitationsBy(user, options);
-  return stores.users.setDisabled(user.id, false, options);
+  await users.endInvitationsBy(user, options);
+  if (!users.isProviderGone(user) || !(await users.isDeactivated(user, options))) return;
+  await users.deactivations.remove(users.accountOf(user), options);
+  users.recordDeactivation([user], false, options);
 }
 
 /**
@@ -62,7 +71,7 @@ export async function deactivate(
   const { users } = stores;
   const before = await users.deactivations.get(externalId, options);
   // This write comes first, because it ends the access even if the shards that the lookup needs are unavailable.
-  if (before === undefined) await users.deactivations.set(externalId, true, options);
+  if (before === undefined) await users.deactivations.add(externalId, options);
   const isNew = before === undefined || before.isUnaudited === true;
   for (const guest of isNew ? await listedAt(stores, addresses, options) : [])
     if (guest.invited !== undefined && !guest.isDeactivated) await linkGuest(stores, guest.id, externalId, options);
@@ -81,14 +90,13 @@ export async function deactivate(
 /** Like enabling, for the people whom `deactivate` has covered. */
 export async function reactivate(stores: UserStores, externalId: string, options: WriteOptions): Promise<void> {
   const { users } = stores;
-  if (!(await users.deactivations.has(externalId, options))) return;
+  if (!(await users.deactivations.has({ externalId }, options))) return;
   const matches = await users.withExternalId(externalId, options);
   for (const user of matches) {
-    await revokeAll(stores, user, options);
-    await users.endInvitationsBy(user, options);
+    await readmit(stores, user, options);
     if (user.invited !== undefined) await linkGuest(stores, user.id, undefined, options);
   }
-  await users.deactivations.set(externalId, false, options);
+  await users.deactivations.remove({ externalId }, options);
   users.recordDeactivation(matches, false, options);
 }
 
@@ -107,9 +115,7 @@ async function linkGuest(
 export async function deleteUser(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
   const { users, teams } = stores;
   await revokeReports(stores, user, options);
-  // A successor can adopt an address as their creator ID. Only the same account can get the ID of an account.
-  const { creatorIds } = await belongingsOf(stores, user, options);
-  const ids = creatorIds.filter((id) => id !== `${userPrefix}${users.idOf(user)}`);
+  const { creatorIds: ids } = await belongingsOf(stores, user, options);
   for (const { name, members } of await teams.list(linearizable(options)))
     if (ids.some((id) => members.includes(id))) await teams.removeMembers(name, ids, options);
   await users.delete(user.id, options);

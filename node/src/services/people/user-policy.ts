@@ -66,9 +66,13 @@ export function foldedAscii(text: string): string {
   return text.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
+export function keyGraceMs({ keyGraceDays }: UserPolicy): number {
+  return keyGraceDays * 24 * 60 * 60_000;
+}
+
 /** Returns when a person's keys are suspended, or undefined if they already are. */
 export function keysValidUntilMs(policy: UserPolicy, lastSignInAtMs: number, nowMs: number): number | undefined {
-  const untilMs = lastSignInAtMs + policy.keyGraceDays * 24 * 60 * 60_000;
+  const untilMs = lastSignInAtMs + keyGraceMs(policy);
   return untilMs > nowMs ? untilMs : undefined;
 }
 

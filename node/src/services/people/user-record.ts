@@ -13,6 +13,8 @@ export interface Invitation {
   readonly expiresAtMs: number;
   /** The principal that created it. It is emptied once that person has been offboarded. */
   readonly issuerId: string;
+  /** Set if a static token created it, because the token can be replaced under the same ID. */
+  readonly issuerProof?: string | undefined;
   /** Set for a device URL: the user's own session that created it. */
   readonly sessionId?: string | undefined;
   /** The cluster's rebuild count. A restore can undo an acceptance, so another count invalidates the URL. */
@@ -39,13 +41,15 @@ export interface StoredUser extends Profile {
   readonly createdAtMs: number;
   /** 0 before the first sign-in. */
   readonly lastSignInAtMs: number;
+  /** Set while the user has no access until their next sign-in, whatever the options are. */
+  readonly suspendedAtMs?: number | undefined;
   /** Set until the first single sign-on. `issuer` and `subject` are empty until then. */
   readonly invited?: Invited | undefined;
   /** The owner ID, if it is the address that the user's first key had or their invitation adopted. */
   readonly creatorId?: string | undefined;
   /** The held keys that offboarding has revoked. Their audit events outlast their records. */
   readonly revokedKeyIds?: readonly string[] | undefined;
-  /** True if a verified sign-in or a merge has confirmed `email`. */
+  /** True if a verified sign-in, a merge or an administrator has confirmed `email`. */
   readonly isEmailConfirmed?: boolean | undefined;
   /** The IDs of the users who were merged into this one. Their keys and sessions are this user's. */
   readonly formerIds?: readonly string[] | undefined;
@@ -64,6 +68,7 @@ const isInvitation = hasFields<Invitation>({
   hash: isText,
   expiresAtMs: isCount,
   issuerId: isText,
+  issuerProof: isOptional(isText),
   sessionId: isOptional(isText),
   rebuilds: isCount,
   acceptedBy: isOptional(isText),
@@ -89,6 +94,7 @@ export const isUser = hasFields<StoredUser>({
   disabled: isFlag,
   createdAtMs: isCount,
   lastSignInAtMs: isCount,
+  suspendedAtMs: isOptional(isCount),
   invited: isOptional(isInvited),
   creatorId: isOptional(isText),
   revokedKeyIds: isOptional(isListOf(isText)),

@@ -14,10 +14,12 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { Caller, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { ifAvailable } from '../shared/if-available.ts';
 import { derivedUserId, newId } from '../shared/secrets.ts';
-import { Deactivations, invitedAdminsId } from './deactivations.ts';
+import { Deactivations, invitedAdmins } from './deactivations.ts';
+import type { Account } from './deactivations.ts';
+import { hasPeopleLevel } from './people-level.ts';
 import { RecordCache } from './record-cache.ts';
 import { userEvent } from './user-event.ts';
-import { externalIdOf, keysValidUntilMs, roleOf } from './user-policy.ts';
+import { externalIdOf, keyGraceMs, keysValidUntilMs, roleOf } from './user-policy.ts';
 import type { Profile, SignInProfile, UserPolicy } from './user-policy.ts';
 import {
   addressesOf,
@@ -33,6 +35,7 @@ import {
   principalIdsOf,
   signedOut,
   tombstone,
+  union,
 } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 
@@ -43,7 +46,7 @@ export interface User extends StoredUser {
   readonly isStandIn?: boolean | undefined;
 }
 
-type Person = Profile & Pick<User, 'invited' | 'isStandIn'>;
+type Person = Profile & Pick<User, 'invited' | 'isStandIn' | 'suspendedAtMs'>;
 
 /** Beyond this, reading all users takes fewer requests. */
 const pointReadsMax = 64;
@@ -78,8 +81,10 @@ export class Users {
 
   /** Suspends the invited administrators, because an administrator has signed in through the provider. */
   async dismissStandIns(options: WriteOptions): Promise<void> {
-    if (this.admitsStandIns && !(await this.deactivations.has(invitedAdminsId, options)))
-      await this.deactivations.set(invitedAdminsId, true, options);
+    if (!this.admitsStandIns || (await this.deactivations.has(invitedAdmins, options))) return;
+    for (const { id, isStandIn } of await this.allWithTombstones(options))
+      if (isStandIn === true) await this.suspend(id, options, ({ invited }) => invited !== undefined);
+    await this.deactivations.add(invitedAdmins.externalId, options);
   }
 
   /** Returns the deadline for work that authentication does, which precedes that of a request. */
@@ -121,7 +126,7 @@ export class Users {
   }
 
   /** Whether the user's account is at a provider that is no longer configured. */
-  isProviderGone({ invited, issuer }: StoredUser): boolean {
+  isProviderGone({ invited, issuer }: Person): boolean {
     return invited === undefined && bareIssuer(issuer) !== bareIssuer(this.#policy.issuer);
   }
 
@@ -140,6 +145,7 @@ export class Users {
   }
 
   roleOf(person: Person): Role | undefined {
+    if (person.suspendedAtMs !== undefined) return undefined;
     if (person.invited === undefined) return roleOf(this.#policy, person);
     return this.allowsInvitations || person.isStandIn === true ? person.invited.role : undefined;
   }
@@ -149,8 +155,24 @@ export class Users {
     return invited ? Infinity : keysValidUntilMs(this.#policy, lastSignInAtMs, this.#dependencies.clock.nowMs());
   }
 
-  async isDeactivated(profile: Person, options: WriteOptions): Promise<boolean> {
-    return this.deactivations.has(this.externalIdOf(profile), options);
+  /** Whether the user's keys have been suspended for longer than `oidc.keyGraceDays`, so that the user may have left. */
+  isLongSuspended({ suspendedAtMs = Infinity, lastSignInAtMs, invited }: User): boolean {
+    const graceMs = keyGraceMs(this.#policy);
+    const sinceMs = Math.min(suspendedAtMs, invited ? Infinity : lastSignInAtMs + graceMs);
+    return this.#dependencies.clock.nowMs() - sinceMs > graceMs;
+  }
+
+  /** Returns the account whose deactivation covers the person. That of a former provider still does. */
+  accountOf(person: Person): Account {
+    if (!this.isProviderGone(person)) return { externalId: this.externalIdOf(person) };
+    return {
+      externalId: person.issuer === '' ? undefined : (person.objectId ?? person.subject),
+      issuer: person.issuer,
+    };
+  }
+
+  async isDeactivated(person: Person, options: WriteOptions): Promise<boolean> {
+    return this.deactivations.has(this.accountOf(person), options);
   }
 
   /** Returns the users with this SCIM `externalId`. Entra ID gives a person another subject for each client ID. */
@@ -170,18 +192,6 @@ export class Users {
     const wanted = new Set(addresses);
     return (await this.findWithTombstones(ids, options)).filter((user) =>
       addressesOf(user).some((one) => wanted.has(one)),
-    );
-  }
-
-  /** Returns a user of the current provider with this lower-case address, unless it is unverified. */
-  async providerUserAt(address: string, options: WriteOptions): Promise<StoredUser | undefined> {
-    const users = (await this.#store.find([`email:${address}`], options)).map(({ value }) => value);
-    return users.find(
-      (user) =>
-        addressIn(user.email) === address &&
-        !user.invited &&
-        !this.hasUnverifiedAddress(user) &&
-        this.externalIdOf(user) !== undefined,
     );
   }
 
@@ -214,7 +224,8 @@ export class Users {
       if (user?.disabled === true) return user;
       if (user === undefined && knownId !== undefined)
         throw new ServiceError('conflict', 'your user has just been merged or deleted; sign in again');
-      if (user !== undefined && user.invited === undefined && !this.accountIdsOf(user).includes(this.idOf(profile)))
+      const isMoving = user !== undefined && this.isProviderGone(user);
+      if (user && !user.invited && !isMoving && !this.accountIdsOf(user).includes(this.idOf(profile)))
         throw new ServiceError('conflict', 'another account has just signed in with the same address');
       const isConfirmed =
         address !== undefined && [verifiedAddress, user && this.confirmedAddressOf(user)].includes(address);
@@ -224,7 +235,9 @@ export class Users {
         ...profile,
         email: profile.email,
         isEmailConfirmed: isConfirmed || undefined,
+        ...(isMoving && { accountIds: union(this.accountIdsOf(user)) }),
         invited: undefined,
+        suspendedAtMs: undefined,
         lastSignInAtMs: nowMs,
       };
     });
@@ -244,6 +257,22 @@ export class Users {
   /** Invalidates the sessions and the unused URL of an invited user in one write. */
   async signOut(id: string, options: WriteOptions): Promise<void> {
     await this.modify(id, options, (user = userNotFound(id)) => signedOut(user, newId(this.#dependencies)));
+  }
+
+  /** Withdraws a user's access until their next sign-in. Returns false if the feature level does not allow that yet. */
+  async suspend(
+    id: string,
+    options: WriteOptions,
+    isDue: (user: StoredUser) => boolean = () => true,
+  ): Promise<boolean> {
+    if (!hasPeopleLevel(this.#dependencies)) return false;
+    const nowMs = Math.floor(this.#dependencies.clock.nowMs());
+    await this.modify(id, options, (user = userNotFound(id)) =>
+      isDue(user)
+        ? { ...signedOut(user, newId(this.#dependencies)), suspendedAtMs: user.suspendedAtMs ?? nowMs }
+        : user,
+    );
+    return true;
   }
 
   /** Permanently invalidates the unused invitations that a user has created. It reads all users. */
@@ -340,8 +369,8 @@ export class Users {
     const deactivationOf = await this.deactivations.loadAll(options);
     return records.map(({ value }) => ({
       ...value,
-      isDeactivated: deactivationOf(this.externalIdOf(value)) !== undefined,
-      ...(this.#mayStandIn(value) && { isStandIn: deactivationOf(invitedAdminsId) === undefined }),
+      isDeactivated: deactivationOf(this.accountOf(value)) !== undefined,
+      ...(this.#mayStandIn(value) && { isStandIn: deactivationOf(invitedAdmins) === undefined }),
     }));
   }
 
@@ -352,7 +381,7 @@ export class Users {
   async #stateOf(user: StoredUser, options: WriteOptions): Promise<Pick<User, 'isDeactivated' | 'isStandIn'>> {
     return {
       isDeactivated: await this.isDeactivated(user, options),
-      ...(this.#mayStandIn(user) && { isStandIn: !(await this.deactivations.has(invitedAdminsId, options)) }),
+      ...(this.#mayStandIn(user) && { isStandIn: !(await this.deactivations.has(invitedAdmins, options)) }),
     };
   }
 

@@ -292,7 +292,6 @@ function accessServices(
     users: new Users(dependencies, { ...config.auth, ...config.oidc }, events),
     teams: new Teams(dependencies),
     presets: new Presets(dependencies),
-    scimGroups: new ScimGroups(dependencies),
     domains: new DomainService({ ...dependencies, search }, policy.destinations, config.links.publicUrl),
     bans: newBanService({ ...dependencies, search, policy }),
   };
@@ -306,6 +305,7 @@ function accessServices(
     owners,
     invitations,
     scimUsers,
+    scimGroups: new ScimGroups(dependencies, { ...stores, scimUsers }),
     newKeyMigration: (listener: JobListener) =>
       new KeyMigration({ ...dependencies, ...stores, ...listener, timers: systemTimers }),
   };

@@ -184,6 +184,18 @@ export const apiKeyDetach = command({
   },
 });
 
+export const apiKeyTakeOver = command({
+  path: ['api-key', 'take-over'],
+  summary: 'Become the creator of an API key, so that user list no longer warns of it',
+  details: ['The key keeps its token, which its former creator may still know.'],
+  args: [idArgument],
+  flags: clientFlags,
+  run: async ({ flags, args, io }) => {
+    const key = await clientOf(apiOf(flags)).updateApiKey({ id: idOf(args), body: { takeOver: true } });
+    printResult(io, flags.output, key, () => `took over the key ${key.name} (${key.id})`);
+  },
+});
+
 export const apiKeyRevoke = command({
   path: ['api-key', 'revoke'],
   summary: 'Permanently revoke an API key, with its sessions and signed tokens',

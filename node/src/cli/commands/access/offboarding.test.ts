@@ -28,6 +28,15 @@ async function start() {
   };
 }
 
+test('user invite changes nothing for a disabled person, and names both remedies', async () => {
+  const { admin, invite, run } = await start();
+  await admin.setTeam({ name: 'sales', body: {} });
+  await invite();
+  await run(`user disable ${email}`);
+  expect((await run(`user invite ${email} --role admin --teams sales`)).err).toMatch(/enable them.*or delete them/);
+  expect((await admin.listTeams()).teams).toMatchObject([{ members: [] }]);
+});
+
 describe('a key', () => {
   test('from an administrator is named at each withdrawal and keeps working', async () => {
     const { admin, invite, accept, using, deactivate, run } = await start();
@@ -46,7 +55,7 @@ describe('a key', () => {
     expect((await deactivate()).remainingKeys).toHaveLength(3);
     await admin.updateApiKey({ id: created.id, body: { application: true } });
     expect(await named('user list')).toEqual([literal, derived]);
-    for (const verb of ['disable', 'delete']) expect(await named(`user ${verb} ${email}`)).toHaveLength(3);
+    for (const verb of ['disable', 'delete']) expect(await named(`user ${verb} ${email}`)).toEqual([literal, derived]);
     expect(await rolesOf(using(literal), using(created))).toEqual(['admin', 'admin']);
   });
 
@@ -172,7 +181,7 @@ test('user list and api-key list name what is suspended, with the remedy', async
   vi.spyOn(api.users, 'allowsInvitations', 'get').mockReturnValue(false);
   expect(await run('user list')).toMatchObject({
     out: expect.stringContaining('suspended'),
-    err: expect.stringMatching(/suspended: Ann.*auth\.invitations=true/),
+    err: expect.stringMatching(/suspended until .*: Ann/),
   });
   expect((await run('api-key list')).err).toContain(`shortlink api-key detach ${key.id}`);
   expect((await run(`api-key detach ${key.id}`)).out).toContain(`with the creator ID ${email}`);

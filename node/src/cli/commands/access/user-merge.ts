@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Merges two entries of one person (`shortlink user merge`).
+// Merges a duplicate into a person (`shortlink user merge`).
 import type { MergeResult, Methods } from '@shortlink/client/api.gen.ts';
 import { describeHoldings, mergePeople } from '@shortlink/client/people.ts';
 import { defined } from '@shortlink/common/assert.ts';
@@ -23,7 +23,7 @@ interface Merge {
 
 export const userMerge = command({
   path: ['user', 'merge'],
-  summary: 'Merge two entries of one person, with their links, teams, keys, reports and bans',
+  summary: 'Merge a duplicate into a person, with their links, teams, keys, reports and bans',
   details: [
     'Without --into, it merges the two users who have an address, and keeps the older one.',
     'A merge cannot be undone. If it is interrupted, repeat the command.',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists, invites and changes people (`shortlink user …`).
-import type { Invitation, User } from '@shortlink/client/api.gen.ts';
-import { allPeople, describeHoldings, replacementOf } from '@shortlink/client/people.ts';
+import type { Invitation, RemainingAccess, User } from '@shortlink/client/api.gen.ts';
+import { describeHoldings, peopleWithAccess, replacementOf } from '@shortlink/client/people.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -27,8 +27,8 @@ export const userList = command({
   args: [],
   flags: clientFlags,
   run: async ({ flags, io }) => {
-    const users = await allPeople(clientOf(apiOf(flags)));
-    printResult(io, flags.output, { users }, () =>
+    const { users, remainingAccess } = await peopleWithAccess(clientOf(apiOf(flags)));
+    printResult(io, flags.output, { users, ...(remainingAccess.length > 0 && { remainingAccess }) }, () =>
       renderTable(
         ['id', 'name', 'email', 'role', 'status', 'last sign-in'],
         users.map((user) =>
@@ -43,7 +43,7 @@ export const userList = command({
         ),
       ),
     );
-    const warnings = users.flatMap((user) => [...accessWarnings(user), ...entryWarnings(user, users)]);
+    const warnings = [...remainingAccess.map(accessWarning), ...users.flatMap((user) => personWarnings(user, users))];
     printWarnings(io, { warnings: [...invitationWarnings(users), ...warnings] });
   },
 });
@@ -51,28 +51,22 @@ export const userList = command({
 function invitationWarnings(users: readonly User[]): readonly string[] {
   const namesOf = (people: readonly User[]): string => people.map(({ name }) => name).join(', ');
   const suspended = users.filter((user) => user.suspended);
-  const standIns = users.filter((user) => user.standIn && !user.disabled);
-  const remedy = 'they must use single sign-on; to admit guests, set auth.invitations=true';
+  const standIns = users.filter((user) => user.standIn && !user.disabled && !user.suspended);
   return [
     suspended.length > 0 &&
-      `invitations are off, so these people and their keys are suspended: ${namesOf(suspended)}; ${remedy}`,
+      `these people and their keys are suspended until they use single sign-on or a new invitation: ${namesOf(suspended)}`,
     standIns.length > 0 &&
       `these invited administrators will be suspended once an administrator has used single sign-on: ${namesOf(standIns)}`,
   ].filter((text) => text !== false);
 }
 
-function accessWarnings(user: User): readonly string[] {
-  const { remainingKeys = [], remainingWebhookIds = [] } = user;
-  return [
-    ...remainingWebhookIds.map((id) => `the webhook ${id} of ${user.name} still receives events; delete or replace it`),
-    ...remainingKeys.map(
-      ({ name, id }) =>
-        `the service key ${name} has more access than ${user.name}, who may know it; run shortlink api-key revoke ${shellWord(id)}, or keep it with api-key detach`,
-    ),
-  ];
+function accessWarning({ kind, id, message }: RemainingAccess): string {
+  return kind === 'webhook'
+    ? `${message}; run shortlink webhook delete ${shellWord(id)}, or keep it with webhook update --take-over`
+    : `${message}; run shortlink api-key revoke ${shellWord(id)}, or keep it with api-key take-over`;
 }
 
-function entryWarnings(user: User, users: readonly User[]): readonly string[] {
+function personWarnings(user: User, users: readonly User[]): readonly string[] {
   const { id, name, email = name, duplicateIds = [], unfinishedMerge, invitationInvalid } = user;
   const isOpen = (other: User): boolean => !user.disabled || !other.disabled;
   const warnings = duplicateIds
@@ -137,6 +131,8 @@ export const userInvite = command({
     const known =
       people.find(({ invited }) => invited) ??
       people.find(({ providerGone, emailUnverified }) => providerGone && !emailUnverified);
+    // The node explains what to do about someone who was offboarded, and changes nothing.
+    if (known?.disabled === true) await client.createInvitation({ id: known.id, body: {} });
     if (known !== undefined && flags.adopt && known.creatorId === undefined)
       throw new CliError(
         'conflict',
@@ -158,8 +154,8 @@ export const userInvite = command({
       ? client.inviteUser({
           body: { email, name, role: role ?? 'member', teams, expiresAt, adopt: flags.adopt || undefined },
         })
-      : client.createInvitation({ id: known.id, body: { expiresAt, role: isReturning ? role : undefined } }));
-    if (isReturning && name !== undefined) await client.updateUser({ id: invitation.userId, body: { name } });
+      : client.createInvitation({ id: known.id, body: { expiresAt, role } }));
+    if (known !== undefined && name !== undefined) await client.updateUser({ id: invitation.userId, body: { name } });
     const { url = invitationUrl(defined(api.endpoints[0], 'an API address'), invitation.token) } = invitation;
     printResult(
       io,
@@ -184,27 +180,28 @@ function printAdoption(io: Io, { userId, adopted, adoptable, warnings }: Invitat
 
 export const userUpdate = command({
   path: ['user', 'update'],
-  summary: 'Change a user’s role, name or teams',
+  summary: 'Change a user’s role, name, address or teams',
   details: [
-    'Their sessions, keys and reports stay valid. With single sign-on, the provider decides the name and role.',
+    'Their sessions, keys and reports stay valid. With single sign-on, the provider decides the name, address and role.',
   ],
   args: [userArgument],
   flags: {
     name: nameFlag,
+    email: { kind: 'string', unit: 'ADDRESS', help: 'The person’s new email address.' },
     role: roleFlag,
     'add-teams': teamsFlag,
     'remove-teams': { ...teamsFlag, help: 'Teams to leave. Membership through a provider group remains.' },
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
-    const { name, 'add-teams': addTeams, 'remove-teams': removeTeams } = flags;
+    const { name, email, 'add-teams': addTeams, 'remove-teams': removeTeams } = flags;
     const role = roleOf(flags.role);
-    if ((name ?? role ?? addTeams[0] ?? removeTeams[0]) === undefined)
-      throw new CliError('usage', 'nothing to change; specify --name, --role, --add-teams or --remove-teams');
+    if ((name ?? email ?? role ?? addTeams[0] ?? removeTeams[0]) === undefined)
+      throw new CliError('usage', 'nothing to change; specify --name, --email, --role, --add-teams or --remove-teams');
     const client = clientOf(apiOf(flags));
     const user = await client.updateUser({
       id: await requireUserId(client, args.user),
-      body: { name, role, addTeams, removeTeams },
+      body: { name, email, role, addTeams, removeTeams },
     });
     printResult(io, flags.output, user, () => `updated ${user.name} (${user.id})`);
     printWarnings(io, { warnings: user.remainingAccess?.map(({ message }) => message) });
@@ -213,8 +210,10 @@ export const userUpdate = command({
 
 export const userSignOut = command({
   path: ['user', 'sign-out'],
-  summary: 'Revoke a user’s sessions and unused invitation',
-  details: ['Their keys stay valid. Without single sign-on, they need a new URL from user invite.'],
+  summary: 'Revoke a user’s sessions and unused invitation, and suspend their keys',
+  details: [
+    'Their keys and shared reports work again after their next sign-in. Without single sign-on, they need a new URL from user invite.',
+  ],
   args: [userArgument],
   flags: clientFlags,
   run: async ({ flags, args, io }) => {

@@ -91,15 +91,21 @@ const update = command({
     type: { ...typeFlag, help: 'Event types to send instead of the current ones.' },
     'creator-id': ownerFlag,
     'all-owners': { kind: 'bool', default: false, help: 'Send the events of all owners again.' },
+    'take-over': { kind: 'bool', default: false, help: 'Become its creator, so that user list no longer warns of it.' },
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
     const owner = flags['creator-id'];
     if (owner !== undefined && flags['all-owners'])
       throw new CliError('usage', 'specify either --creator-id or --all-owners, not both');
-    const body = { url: flags.url, types: typesOf(flags), creatorId: flags['all-owners'] ? null : owner };
+    const body = {
+      url: flags.url,
+      types: typesOf(flags),
+      creatorId: flags['all-owners'] ? null : owner,
+      takeOver: flags['take-over'] || undefined,
+    };
     if (Object.values(body).every((value) => value === undefined))
-      throw new CliError('usage', 'specify --url, --type, --creator-id or --all-owners');
+      throw new CliError('usage', 'specify --url, --type, --creator-id, --all-owners or --take-over');
     await checkOwners(apiOf(flags), io, [owner]);
     const webhook = await clientOf(apiOf(flags)).updateWebhook({ id: args.id.trim(), body });
     printResult(io, flags.output, webhook, () => renderPairs(pairsOf(webhook)));

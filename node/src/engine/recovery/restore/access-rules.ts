@@ -34,6 +34,7 @@ export interface Person {
   readonly isEmailConfirmed?: boolean | undefined;
   readonly groups: readonly string[];
   readonly disabled: boolean;
+  readonly suspendedAtMs?: number | undefined;
   readonly invited?: Invited | undefined;
   readonly isTombstone?: boolean | undefined;
   readonly mergedInto?: string | undefined;
@@ -72,6 +73,7 @@ export const isPerson = hasFields<Person>({
   isEmailConfirmed: isOptional(isFlag),
   groups: isListOf(isText),
   disabled: isFlag,
+  suspendedAtMs: isOptional(isCount),
   invited: isOptional(
     hasFields<Invited>({ role: isOneOf(...roles), sessionEpoch: isText, externalId: isOptional(isText) }),
   ),
@@ -110,7 +112,10 @@ export function remainingPerson(restored: Person, newer: Person, target: Person 
     const hasEnded = restored.invited !== undefined || target?.disabled !== false;
     return withFields(restored, { disabled: restored.disabled || hasEnded });
   }
-  const person = withFields(restored, { disabled: restored.disabled || newer.disabled });
+  const person = withFields(restored, {
+    disabled: restored.disabled || newer.disabled,
+    suspendedAtMs: restored.suspendedAtMs ?? newer.suspendedAtMs,
+  });
   if (newer.invited === undefined) return withProfile(person, newer);
   if (restored.invited === undefined) return person;
   const invited = withFields(restored.invited, {
@@ -118,7 +123,8 @@ export function remainingPerson(restored: Person, newer: Person, target: Person 
     sessionEpoch: newer.invited.sessionEpoch,
     externalId: newer.invited.externalId ?? restored.invited.externalId,
   });
-  return withFields(person, { invited });
+  // The former address may be someone else's, whose sign-in would continue this person.
+  return withFields(person, { invited, email: newer.email });
 }
 
 /** The provider's account decides a person's role and their deactivation, and the next sign-in would replace it anyway. */
@@ -136,7 +142,10 @@ function withProfile(person: Person, newer: Person): Person {
 export function laterPerson(newer: Person, keyRoles: readonly Role[] = []): Person | undefined {
   const { invited, isTombstone } = newer;
   const limits = (role: Role): boolean =>
-    invited === undefined || invited.externalId !== undefined || !includesRole(invited.role, role);
+    invited === undefined ||
+    newer.suspendedAtMs !== undefined ||
+    invited.externalId !== undefined ||
+    !includesRole(invited.role, role);
   if (!keyRoles.some(limits) && (!newer.disabled || isTombstone === true)) return undefined;
   const unmerged = {
     mergedInto: undefined,

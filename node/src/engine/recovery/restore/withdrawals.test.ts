@@ -12,7 +12,7 @@ import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-par
 import { importVisits } from '../../../services/analytics/clicks/record/import-visits.ts';
 import { person } from '../../../services/analytics/clicks/testing/click-cluster.ts';
 import { takeVisit } from '../../../services/links/visit/visit-limits.ts';
-import { invitedAdminsId } from '../../../services/people/deactivations.ts';
+import { invitedAdmins } from '../../../services/people/deactivations.ts';
 import { migrateKeys } from '../../../services/people/key-migration.ts';
 import { newRecordStore } from '../../../services/records/records.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
@@ -179,7 +179,7 @@ async function changedCluster(isCold: boolean) {
   await run(old.apiKeys.delete(keys.gone, timeout));
   const intruder = await old.newKey('intruder');
   await run(users.setDisabled(ann.id, true, timeout));
-  await run(users.deactivations.set('bob', true, timeout));
+  await run(users.deactivations.add('bob', timeout));
   await run(teams.put({ name: 'news', groups: [], members: ['b', 'c'] }, { ...timeout, checkNew: async () => {} }));
   await run(old.sessions.deleteAll('leaves', timeout));
   await run(records('sharedReport').delete('revoked', timeout));
@@ -468,10 +468,10 @@ it('a restore says that it suspends the invited administrators, if one has since
   await run(users.add(users.newInvited(users.idOfAddress('ann@a.test'), 'ann@a.test', 'Ann', 'admin'), timeout));
   await old.backUp('first');
   await run(users.record({ issuer: userPolicy.issuer, subject: 'bob', name: 'Bob', groups: ['admins'] }, timeout));
-  await run(users.deactivations.set(invitedAdminsId, true, timeout));
+  await run(users.deactivations.add(invitedAdmins.externalId, timeout));
   await old.settle();
   const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
-  expect(await restored.run(restored.users.deactivations.has(invitedAdminsId, timeout))).toBe(true);
+  expect(await restored.run(restored.users.deactivations.has(invitedAdmins, timeout))).toBe(true);
   expect(restored.report.withdrawn?.lists.people?.items).toEqual(['invited administrators must use single sign-on']);
 });
 
@@ -530,4 +530,20 @@ it('a second restore keeps what the first restored cluster withdrew, and the key
   const restored = await restore(mistaken, objects, objects, { cluster: mistaken.report.from, again: true });
   expect([await restored.key(early), (await restored.key(late))?.name]).toEqual([undefined, 'late']);
   for (const code of ['a', 'b']) expect(await restored.link(code)).toMatchObject({ url, disabled: false });
+});
+
+it('a restore keeps a later suspension, and the address that has replaced one that may be reused', async () => {
+  const old = await start();
+  const { users, run } = old;
+  const invite = async (email: string) =>
+    run(users.add(users.newInvited(users.idOfAddress(email, 1), email, 'Name', 'member'), timeout));
+  const [ann, bob] = [await invite('ann@a.test'), await invite('bob@a.test')];
+  await old.backUp('first');
+  await run(users.suspend(ann.id, timeout));
+  await run(users.modify(bob.id, timeout, (user = bob) => ({ ...user, email: 'robert@a.test' })));
+  await old.settle();
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  const read = { ...timeout, consistency: 'linearizable' } as const;
+  expect(await restored.run(restored.users.find(ann.id, read))).toHaveProperty('suspendedAtMs');
+  expect(await restored.run(restored.users.find(bob.id, read))).toMatchObject({ email: 'robert@a.test' });
 });

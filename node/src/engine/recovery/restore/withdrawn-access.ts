@@ -104,9 +104,11 @@ const people = (keyRoles: ReadonlyMap<string, readonly Role[]>): Rule<Person> =>
     if (person === undefined || after === undefined) return undefined;
     if (after.isTombstone === true) return `${nameOf(person) || userPrefix + id} is deleted`;
     if (after.disabled) return person === before && before.disabled ? undefined : `${nameOf(person)} is disabled`;
+    if (after.suspendedAtMs !== before?.suspendedAtMs) return `${nameOf(person)} is suspended`;
     if (after.invited === undefined) return `${nameOf(person)} has the account and groups of their last sign-in`;
     const { role, externalId } = after.invited;
     if (externalId !== before?.invited?.externalId) return `${nameOf(person)} is deactivated`;
+    if (before !== undefined && after.email !== before.email) return `${nameOf(person)} has the address ${after.email}`;
     return role === before?.invited?.role
       ? `${nameOf(person)} is signed out`
       : `${nameOf(person)} has the role ${role}`;

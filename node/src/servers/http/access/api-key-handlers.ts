@@ -74,9 +74,13 @@ export function apiKeyHandlers(stores: PeopleServices): Handlers<typeof apiKeyOp
       return { apiKeys: await checkedKeysJson(stores, keys), nextCursor: next };
     },
     getApiKey: async ({ id }, { options }) => toJson(await apiKeys.get(id, options)),
-    updateApiKey: async ({ id, body: { expiresAt, requestsPerMinute, application } }, { options, describeChange }) => {
-      describeChange(`${apiKeyPrefix}${id}`);
+    updateApiKey: async (
+      { id, body: { expiresAt, requestsPerMinute, application, takeOver } },
+      { options, describeChange },
+    ) => {
+      describeChange(`${apiKeyPrefix}${id}`, { takenOver: takeOver });
       let key = application && (await detachKey(stores, await apiKeys.get(id, linearizable(options)), options));
+      if (application ?? takeOver) key = await apiKeys.reassign(id, { createdBy: options.actor?.name ?? '' }, options);
       if (key === undefined || expiresAt !== undefined || requestsPerMinute !== undefined)
         key = await apiKeys.update(id, { expiresAtMs: expiresAt, requestsPerMinute }, options);
       describeKey(describeChange, key);

@@ -5,6 +5,7 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
+import { peopleLevel } from '../../../services/people/people-level.ts';
 import { requirePerson } from '../../../services/people/people.ts';
 import { remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
 import { signOutEverywhere } from '../../../services/people/user-lifecycle.ts';
@@ -19,13 +20,18 @@ export function deviceHandlers(stores: PeopleServices): Handlers<typeof deviceOp
     const { options, describeChange } = context;
     describeChange(`${userPrefix}${id}`);
     const user = await requirePerson(stores, id, options);
+    // Administrators who sign themselves out keep their keys, which may be their only way back.
+    const isForced = user.id !== context.principal?.user?.id;
+    const isTooEarly = isForced && !(await stores.users.suspend(user.id, options));
     await signOutEverywhere(stores, user, options);
     if (options.actor?.isAdmin !== true) return;
     const remaining = await remainingAccess(stores, user, [withdrawals.sessions(user)], options);
-    setWarningHeader(
-      context,
-      remaining.map(({ message }) => message),
-    );
+    setWarningHeader(context, [
+      ...(isTooEarly
+        ? [`their keys stay valid until feature level ${peopleLevel}; revoke them, or disable the person`]
+        : []),
+      ...remaining.map(({ message }) => message),
+    ]);
   };
   const sessionsOf = async (id: string, { options }: Context): ReturnType<typeof sessions.list> =>
     sessions.list(principalIdsOf(stores.users.peek(id) ?? { id }), options);

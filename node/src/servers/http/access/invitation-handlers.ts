@@ -7,21 +7,21 @@ import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { invitationUrl } from '@shortlink/common/people/invitation-url.ts';
 import { userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
-import type { IssuedInvitation } from '../../../services/people/invitations.ts';
+import type { IssuedInvitation, Issuer } from '../../../services/people/invitations.ts';
 import { describePerson } from '../../../services/people/people.ts';
 import { authenticationDisabled } from '../../auth/authorization.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { ownSession } from './device-handlers.ts';
 import type { PeopleServices } from './people-services.ts';
 import { requireSameOrigin, sessionCookie, sessionTokenOf } from './session-cookie.ts';
-import { adminTest, holdingsJson, unlessEmpty } from './user-json.ts';
+import { adminTest, holdingsJson, issuerOf, unlessEmpty } from './user-json.ts';
 
 export function invitationHandlers(services: PeopleServices): Handlers<typeof invitationOperations> {
   const { invitations, sessions, authenticator, failedSignIns, apiUrl } = services;
-  const issuerIdOf = ({ principal }: Context): string => {
+  const requireIssuer = ({ principal }: Context): Issuer => {
     // Otherwise, anyone could invite an administrator, who would remain one after authentication is enabled.
     if (!authenticator.isConfigured) throw authenticationDisabled('invitations');
-    return defined(principal, 'the caller').id;
+    return issuerOf(defined(principal, 'the caller'));
   };
   const respond = (issued: IssuedInvitation, context: Context): Json<typeof invitation> => {
     const { userId, token, expiresAtMs } = issued;
@@ -37,7 +37,7 @@ export function invitationHandlers(services: PeopleServices): Handlers<typeof in
   };
   return {
     inviteUser: async ({ body }, context) => {
-      const { issued, ...adoption } = await inviteAndAdopt(services, body, issuerIdOf(context), context);
+      const { issued, ...adoption } = await inviteAndAdopt(services, body, requireIssuer(context), context);
       return { ...respond(issued, context), ...adoption };
     },
     getAdoptable: async ({ email }, { options }) => {
@@ -46,7 +46,7 @@ export function invitationHandlers(services: PeopleServices): Handlers<typeof in
     },
     createInvitation: async ({ id, body: { expiresAt, role } }, context) => {
       context.describeChange(`${userPrefix}${id}`);
-      const terms = { issuerId: issuerIdOf(context), expiresAtMs: expiresAt };
+      const terms = { ...requireIssuer(context), expiresAtMs: expiresAt };
       return respond(await invitations.inviteAgain({ id, role }, terms, context.options), context);
     },
     addDevice: async (_input, context) => {
@@ -84,7 +84,7 @@ export function invitationHandlers(services: PeopleServices): Handlers<typeof in
 async function inviteAndAdopt(
   services: PeopleServices,
   { expiresAt, adopt, ...person }: InputOf<typeof invitationOperations.inviteUser>['body'],
-  issuerId: string,
+  issuer: Issuer,
   { options, describeChange }: Context,
 ): Promise<
   { readonly issued: IssuedInvitation } & Pick<Json<typeof invitation>, 'adopted' | 'adoptable' | 'warnings'>
@@ -95,7 +95,7 @@ async function inviteAndAdopt(
   const chosenId = chosen?.creatorIds[0];
   const from = userIdOf(chosenId) !== undefined || chosen?.leftKeys[0] !== undefined ? chosenId : undefined;
   const adoptedId = from === undefined ? chosenId : undefined;
-  const issued = await invitations.invite({ ...person, adoptedId }, { issuerId, expiresAtMs: expiresAt }, options);
+  const issued = await invitations.invite({ ...person, adoptedId }, { ...issuer, expiresAtMs: expiresAt }, options);
   const { userId: id, creatorId, duplicates } = issued;
   describeChange(`${userPrefix}${id}`, { role: person.role, addedTeams: person.teams, creatorId, from });
   const merge = from === undefined ? undefined : await owners.merge({ id, from, callerId: undefined }, options);

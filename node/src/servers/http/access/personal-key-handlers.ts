@@ -68,7 +68,7 @@ export function personalKeyHandlers(services: PeopleServices): Handlers<typeof p
 }
 
 function requireUser(principal: Principal | undefined): string {
-  if (principal?.user !== undefined && principal.signedId === undefined) return principal.user.id;
+  if (principal?.user !== undefined && principal.signedId === undefined && !principal.isHeld) return principal.user.id;
   throw new ServiceError(
     'forbidden',
     'this operation requires a personal key, or a session from single sign-on or an invitation',

@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on users.
 import type { InputOf, Json } from '@shortlink/api/operation.ts';
-import type { userIntegrations, userOperations } from '@shortlink/api/resources/people.ts';
+import type { userIntegrations, userOperations, userPage } from '@shortlink/api/resources/people.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { bannedValues } from '../../../services/links/write/restrictions.ts';
-import { belongingsOf, isEnabled, wholeDirectory } from '../../../services/people/directory.ts';
-import { integrationsOf, webhooksBy } from '../../../services/people/integrations.ts';
+import { belongingsOf, wholeDirectory } from '../../../services/people/directory.ts';
+import { integrationsOf } from '../../../services/people/integrations.ts';
 import { colleaguesOf, describePerson, requirePerson } from '../../../services/people/people.ts';
-import { remainingAccess, remainingKeys, withdrawals } from '../../../services/people/remaining-access.ts';
+import { excessOf, remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
 import { deleteUser, disableUser, enableUser, revokeReports } from '../../../services/people/user-lifecycle.ts';
-import { idsOf } from '../../../services/people/user-record.ts';
+import { isLive } from '../../../services/people/user-record.ts';
 import type { User } from '../../../services/people/users.ts';
 import { ifAvailable } from '../../../services/shared/if-available.ts';
 import { authenticationDisabled, mayListColleagues } from '../../auth/authorization.ts';
-import { apiKeyIdOf } from '../../auth/principal-resolver.ts';
 import { reportJson } from '../analytics/shared-report-handlers.ts';
 import { webhookJson } from '../events/webhook-handlers.ts';
 import type { Context, Handlers } from '../request/handler.ts';
@@ -82,16 +81,13 @@ export function userHandlers(stores: PeopleServices): Handlers<typeof userOperat
       describeChange(`${userPrefix}${id}`, { name: user.name });
       // Cleaning up a duplicate must not delete the person who has absorbed it.
       if (id !== user.id) throw new ServiceError('notFound', `user ${id} has been merged into ${describePerson(user)}`);
-      requireOtherUser(stores, user, context);
+      requireOtherUser(user, context);
       const disabled = await disableUser(stores, user, options);
       const remaining = await remainingAccess(stores, disabled.user, [withdrawals.everything()], options);
       const banWarnings = await endingBan(stores, user, options);
-      const optional = shortened(stores.clock, options, { share: listTimeShare });
-      const { webhooks = [] } = (await ifAvailable(integrationsOf(stores, user.id, optional))) ?? {};
-      const webhookWarnings = webhooks.map((webhook) => `their webhook ${webhook.id} still receives events`);
       // The record goes last, so that a failed request can be repeated.
       await deleteUser(stores, disabled.user, options);
-      setWarningHeader(context, [...banWarnings, ...remaining.map(({ message }) => message), ...webhookWarnings]);
+      setWarningHeader(context, [...banWarnings, ...remaining.map(({ message }) => message)]);
     },
   };
 }
@@ -100,24 +96,33 @@ async function listWithKeys(
   stores: PeopleServices,
   { limit, cursor }: { readonly limit: number; readonly cursor: string | undefined },
   options: CallOptions,
-): Promise<{ readonly users: readonly UserJson[]; readonly nextCursor: string | undefined }> {
-  const directory = await wholeDirectory(stores, options);
+): Promise<Json<typeof userPage>> {
+  const [directory, webhooks = []] = await Promise.all([
+    wholeDirectory(stores, options),
+    stores.webhooks.listAuthorsIfAvailable(options),
+  ]);
   const people = directory.people.filter(({ id }) => cursor === undefined || id > cursor);
-  const optional = shortened(stores.clock, options, { share: listTimeShare });
-  const webhooks = people.every(isEnabled) ? [] : ((await ifAvailable(stores.webhooks.list(optional))) ?? []);
-  const listed = people.slice(0, limit).map(async (user) => {
+  const page = [...people.slice(0, limit), ...(cursor === undefined ? directory.deleted : [])].map((user) => {
     const belongings = directory.belongingsOf(user);
-    return {
-      ...(await userJson(stores, user, options)),
-      addressKeys: await checkedKeysJson(stores, belongings.keys),
-      remainingKeys: unlessEmpty(await checkedKeysJson(stores, remainingKeys(stores, user, belongings))),
-      remainingWebhookIds: unlessEmpty(
-        webhooksBy(belongings.authors, isEnabled(user) ? [] : webhooks).map(({ id }) => id),
-      ),
-      duplicateIds: unlessEmpty(belongings.duplicates.map(({ id }) => id)),
-    };
+    return { user, ...belongings, excess: excessOf(stores, user, belongings, webhooks) };
   });
-  return { users: await Promise.all(listed), nextCursor: people[limit - 1]?.id };
+  const listed = page
+    .filter(({ user }) => isLive(user))
+    .map(async ({ user, keys, serviceKeys, duplicates, excess }) => {
+      const remainingKeys = serviceKeys.filter((key) => excess.some(({ id }) => id === key.id));
+      return {
+        ...(await userJson(stores, user, options)),
+        addressKeys: await checkedKeysJson(stores, keys),
+        remainingKeys: unlessEmpty(await checkedKeysJson(stores, remainingKeys)),
+        remainingWebhookIds: unlessEmpty(excess.filter(({ kind }) => kind === 'webhook').map(({ id }) => id)),
+        duplicateIds: unlessEmpty(duplicates.map(({ id }) => id)),
+      };
+    });
+  return {
+    users: await Promise.all(listed),
+    remainingAccess: unlessEmpty(page.flatMap(({ excess }) => excess)),
+    nextCursor: people[limit - 1]?.id,
+  };
 }
 
 /** A ban names creator IDs, and only someone who began with single sign-on gets theirs back after a deletion. */
@@ -140,18 +145,23 @@ async function updateUser(
 ): Promise<UserJson> {
   const { teams } = stores;
   const { options, describeChange } = context;
-  const { disabled, name, role, addTeams = [], removeTeams = [] } = body;
+  const { disabled, name, email, role, addTeams = [], removeTeams = [] } = body;
   const target = `${userPrefix}${id}`;
-  describeChange(target, { disabled, name, role, addedTeams: body.addTeams, removedTeams: body.removeTeams });
+  describeChange(target, { disabled, name, email, role, addedTeams: body.addTeams, removedTeams: body.removeTeams });
   if (Object.keys(body).length === 0)
-    throw new ServiceError('invalid', 'nothing to change; specify disabled, name, role, addTeams or removeTeams', {
-      field: 'disabled',
-    });
+    throw new ServiceError(
+      'invalid',
+      'nothing to change; specify disabled, name, email, role, addTeams or removeTeams',
+      {
+        field: 'disabled',
+      },
+    );
   if (role !== undefined && !stores.authenticator.isConfigured) throw authenticationDisabled('roles');
   let user = await requirePerson(stores, id, options);
-  if (disabled === true || (role !== undefined && role !== 'admin')) requireOtherUser(stores, user, context);
+  if (disabled === true || (role !== undefined && role !== 'admin')) requireOtherUser(user, context);
   await teams.requireAll([...addTeams, ...removeTeams], options);
-  if ((name ?? role) !== undefined) user = await stores.invitations.assign(user, { name, role }, options);
+  if ((name ?? role ?? email) !== undefined)
+    user = await stores.invitations.assign(user, { name, role, email }, options);
   for (const team of addTeams) await teams.addMember(team, creatorIdOf(user), options);
   const withdrawn = role === undefined ? [] : [withdrawals.beyondRole(role)];
   for (const team of removeTeams) {
@@ -217,11 +227,8 @@ async function integrationsJson(
 }
 
 /** A cluster may have no static token with which its last administrator could undo the change. */
-function requireOtherUser(stores: PeopleServices, user: User, { principal }: Context): void {
-  const keyId = apiKeyIdOf(principal?.id);
-  const key = keyId === undefined ? undefined : stores.apiKeys.peek(keyId);
-  const callerId = principal?.user?.id ?? (key && stores.apiKeys.holderIdOf(key));
-  if (callerId !== undefined && idsOf(user).includes(callerId))
+function requireOtherUser(user: User, { principal }: Context): void {
+  if (principal?.user?.id === user.id)
     throw new ServiceError(
       'preconditionFailed',
       'you cannot demote, disable or delete yourself; ask another administrator',

@@ -150,12 +150,12 @@ async function createReport(
 }
 
 /**
- * Names the person, or else the key or token. Returns undefined if others have the same ID: a signed token has that of
+ * Names the person behind a session or a personal key, or else the key or token. Returns undefined if others have the same ID: a signed token has that of
  * its issuer, and all client certificates have one.
  */
-export function identityOf({ id, user, signedId, tokenHash }: Principal): string | undefined {
+export function identityOf({ id, user, isHeld, signedId, tokenHash }: Principal): string | undefined {
   if (signedId !== undefined || id === certificatePrincipal.id) return undefined;
-  if (user !== undefined) return `${userPrefix}${user.id}`;
+  if (user !== undefined && !isHeld) return `${userPrefix}${user.id}`;
   return tokenHash?.toString('hex') ?? id;
 }
 

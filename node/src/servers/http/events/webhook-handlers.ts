@@ -22,7 +22,7 @@ export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOper
     }),
     getWebhook: async ({ id }, { options }) => webhookJson(await webhooks.get(id, options)),
     updateWebhook: async ({ id, body }, { options, describeChange }) => {
-      describeChange(webhookTarget(id), { action: actionOf(body.paused) });
+      describeChange(webhookTarget(id), { action: actionOf(body.paused), takenOver: body.takeOver });
       const updated = await webhooks.update(id, body, options);
       describeChange(webhookTarget(id), webhookDetails(updated));
       return webhookJson(updated);

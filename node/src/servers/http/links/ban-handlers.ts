@@ -5,6 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { isPersonName } from '@shortlink/common/people/owner-names.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
+import type { Webhooks } from '../../../services/admin/webhooks/webhooks.ts';
 import { checkBan } from '../../../services/links/bans/bans.ts';
 import type { BanService } from '../../../services/links/bans/bans.ts';
 import { bannedValues } from '../../../services/links/write/restrictions.ts';
@@ -24,6 +25,7 @@ interface Services extends PeopleStores {
   readonly clock: Clock;
   readonly bans: BanService;
   readonly owners: Owners;
+  readonly webhooks: Webhooks;
 }
 
 /** Only administrators change bans. */

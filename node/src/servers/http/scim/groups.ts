@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the SCIM endpoints for groups.
-import type { GroupAttributes, ScimGroup } from '../../../services/people/scim-groups.ts';
+import type { GroupAttributes, MemberChange, ScimGroup } from '../../../services/people/scim-groups.ts';
 import { patched, replaced } from './changes.ts';
+import { patchedMembers, replacedMembers } from './members.ts';
 import { createdResponse, resourceResponse } from './messages.ts';
 import type { ScimHandler, ScimRequest, ScimResponse, Source } from './messages.ts';
 import { badRequest, groupSchema } from './schemas.ts';
@@ -10,8 +11,10 @@ import type { ScimObject } from './schemas.ts';
 export const groupMethods: Readonly<Record<string, ScimHandler>> = {
   GET: async (request) =>
     resourceResponse(groupSchema, await request.scimGroups.get(request.id, request.options), request),
-  PUT: async (request) => updateGroup(request, () => replaced(groupSchema, request.body)),
-  PATCH: async (request) => updateGroup(request, (old) => patched(groupSchema, request.body, old)),
+  PUT: async (request) =>
+    updateGroup(request, () => replaced(groupSchema, request.body), replacedMembers(request.body)),
+  PATCH: async (request) =>
+    updateGroup(request, (old) => patched(groupSchema, request.body, old), patchedMembers(request.body)),
   DELETE: async (request) => {
     const { scimGroups, id, options } = request;
     describe(request, await scimGroups.get(id, options));
@@ -26,13 +29,18 @@ export const groupSource: Source = {
 };
 
 export async function createGroup(request: ScimRequest): Promise<ScimResponse> {
-  const group = await request.scimGroups.create(checked(replaced(groupSchema, request.body)), request.options);
+  const { scimGroups, body, options } = request;
+  const group = await scimGroups.create(checked(replaced(groupSchema, body)), replacedMembers(body), options);
   describe(request, group);
   return createdResponse(groupSchema, group, request);
 }
 
-async function updateGroup(request: ScimRequest, change: (old: GroupAttributes) => ScimObject): Promise<ScimResponse> {
-  const group = await request.scimGroups.update(request.id, (old) => checked(change(old)), request.options);
+async function updateGroup(
+  request: ScimRequest,
+  change: (old: GroupAttributes) => ScimObject,
+  members: readonly MemberChange[],
+): Promise<ScimResponse> {
+  const group = await request.scimGroups.update(request.id, (old) => checked(change(old)), members, request.options);
   describe(request, group);
   return resourceResponse(groupSchema, group, request);
 }

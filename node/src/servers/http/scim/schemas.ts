@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The attributes of SCIM users and groups (RFC 7643), and their validation. Names match in any case. Providers send many more
-// attributes, including a password and a group's members, which are discarded.
+// attributes, including a password, which are discarded.
 import { ServiceError } from '@shortlink/common/errors.ts';
 
 export type ScimObject = Readonly<Record<string, unknown>>;

@@ -30,6 +30,8 @@ interface WebhookChanges {
   /** Null selects the events of all owners. */
   readonly creatorId?: string | null | undefined;
   readonly paused?: boolean | undefined;
+  /** Makes the caller its only author. */
+  readonly takeOver?: true | undefined;
 }
 
 export interface WebhookStatus extends Pick<
@@ -100,17 +102,25 @@ export class Webhooks {
     return Promise.all((await this.#records.list(options)).map(async (webhook) => this.#status(webhook, options)));
   }
 
+  /** Returns undefined while the shard is unavailable, which must not fail a withdrawal of access. */
+  async listAuthorsIfAvailable(
+    options: CallOptions,
+  ): Promise<readonly Pick<WebhookStatus, 'id' | 'authors'>[] | undefined> {
+    const webhooks = await unlessUnavailable(this.#records.list(this.#optional(options)));
+    return webhooks?.map((webhook) => ({ id: webhook.id, authors: authorsOf(webhook) }));
+  }
+
   async get(id: string, options: CallOptions): Promise<WebhookStatus> {
     return this.#status(find(await this.#records.list(options), id), options);
   }
 
   async update(
     id: string,
-    { url, types, creatorId, paused }: WebhookChanges,
+    { url, types, creatorId, paused, takeOver }: WebhookChanges,
     options: WriteOptions,
   ): Promise<WebhookStatus> {
-    if (url === undefined && types === undefined && creatorId === undefined && paused === undefined)
-      throw new ServiceError('invalid', 'nothing to change; specify url, types, creatorId or paused');
+    if ([url, types, creatorId, paused, takeOver].every((value) => value === undefined))
+      throw new ServiceError('invalid', 'nothing to change; specify url, types, creatorId, paused or takeOver');
     const changes: Partial<Webhook> = {
       ...(url !== undefined && { url: checkReceiver(url) }),
       ...(types !== undefined && { types: distinct(types) }),
@@ -121,7 +131,12 @@ export class Webhooks {
       this.#checkSelection({ ...old, ...changes });
       const isRepointed = changes.url !== undefined && changes.url !== old.url;
       const urlChangedBy = isRepointed ? options.actor?.name : old.urlChangedBy;
-      return { ...old, ...changes, urlChangedBy, version: old.version + 1 };
+      const authors = takeOver && {
+        createdBy: options.actor?.name ?? '',
+        urlChangedBy: undefined,
+        rotatedBy: undefined,
+      };
+      return { ...old, ...changes, urlChangedBy, ...authors, version: old.version + 1 };
     });
     return this.#status(webhook, options);
   }
@@ -215,7 +230,7 @@ export class Webhooks {
       creatorId,
       createdAtMs,
       createdBy,
-      authors: [createdBy, webhook.urlChangedBy, webhook.rotatedBy].filter((name) => name !== undefined),
+      authors: authorsOf(webhook),
       pauseReason,
       retryAtMs,
       lastAttempt,
@@ -264,6 +279,10 @@ function withWebhook(webhooks: readonly Webhook[], created: Webhook): readonly W
     earlier.types.join() === created.types.join();
   if (isSame && created.createdAtMs - earlier.createdAtMs < retryWindowMs) return webhooks;
   throw new ServiceError('idempotencyMismatch', `this idempotency key already created webhook ${earlier.id}`);
+}
+
+function authorsOf({ createdBy, urlChangedBy, rotatedBy }: Webhook): readonly string[] {
+  return [createdBy, urlChangedBy, rotatedBy].filter((name) => name !== undefined);
 }
 
 function find(webhooks: readonly Webhook[], id: string): Webhook {

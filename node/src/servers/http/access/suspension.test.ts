@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+// Withdrawn access stays withdrawn under other options, and a person outlasts their address and their provider.
+import type { Methods } from '@shortlink/client/api.gen.ts';
+import { describe, expect, test } from 'vitest';
+import { migrateKeys } from '../../../services/people/key-migration.ts';
+import { freshMs } from '../../../services/people/record-cache.ts';
+import type { UserPolicy } from '../../../services/people/user-policy.ts';
+import { adminToken, userPolicy } from '../../testing/api-fixture.ts';
+import { dayMs, email, rolesOf, startPeople, statusOf } from '../../testing/people-fixture.ts';
+import type { People } from '../../testing/people-fixture.ts';
+import type { SingleSignOn } from './sign-in-handlers.ts';
+
+const singleSignOn = { publicUrl: 'https://links.example.com' } as SingleSignOn;
+const noProvider = { issuer: '', invitations: undefined };
+const provider = { invitations: undefined };
+const nextProvider = { issuer: 'https://next.example.com', invitations: undefined };
+const url = 'https://example.com/';
+
+async function start(userOptions: Partial<UserPolicy> = {}): Promise<People> {
+  return startPeople({ userOptions, singleSignOn });
+}
+
+async function restart({ api }: People, userOptions: Partial<UserPolicy>, afterMs = 0): Promise<People> {
+  api.shards.nowMs += afterMs;
+  const people = await startPeople({ userOptions, singleSignOn, restartedShards: api.shards });
+  await migrateKeys(people.api, () => ({ deadlineMs: Infinity }));
+  return people;
+}
+
+/** Gives a signed-in person a link and a personal key. */
+async function settle(browser: Methods) {
+  const { userId: id = '' } = await browser.getSession();
+  const { code } = await browser.createLink({ body: { url } });
+  return { id, code, token: (await browser.createPersonalKey({ body: { name: 'laptop' } })).token };
+}
+
+async function scim({ api }: People, method: string, path: string, body?: object) {
+  const response = await api.request(method, `/scim/v2/${path}`, { token: adminToken, body });
+  expect(response.status).toBeLessThan(300);
+  api.shards.nowMs += freshMs;
+  return response.body as { readonly id: string; readonly active: boolean };
+}
+
+describe('a suspension', () => {
+  test.for([{ invitations: true }, nextProvider, noProvider])('outlasts the options %o', async (options) => {
+    const before = await start(noProvider);
+    const boss = await settle(await before.accept(await before.invite('admin')));
+    const unused = await before.admin.inviteUser({ body: { email: 'bob@example.com', role: 'member' } });
+    const moved = await restart(before, provider);
+    expect(await rolesOf(moved.using(boss))).toEqual(['admin']);
+    await moved.singleSignOn({ email: 'dee@example.com', groups: ['admins'] }, 'dee');
+    const after = await restart(moved, options);
+    expect(await rolesOf(after.using(boss))).toEqual([401]);
+    expect(await statusOf(after.accept(unused))).toBe(404);
+  });
+
+  test('ends when the person accepts a new invitation, which can change their role', async () => {
+    const before = await start(noProvider);
+    const ann = await settle(await before.accept(await before.invite('editor')));
+    const { admin, accept, using } = await restart(await restart(before, provider), { invitations: true });
+    await expect(using(ann).getSession()).rejects.toThrow('new invitation');
+    const invitation = await admin.createInvitation({ id: ann.id, body: { role: 'member' } });
+    expect(await admin.getUser({ id: ann.id })).toMatchObject({ suspended: true });
+    expect(await rolesOf(await accept(invitation), using(ann))).toEqual(['member', 'member']);
+  });
+
+  test('spares guests, and the administrators whom a failed move to a provider would lock out', async () => {
+    const before = await start(noProvider);
+    const boss = await settle(await before.accept(await before.invite('admin')));
+    let people = before;
+    for (const options of [{ invitations: true }, provider, nextProvider, noProvider]) {
+      people = await restart(people, options);
+      expect(await rolesOf(people.using(boss))).toEqual(['admin']);
+    }
+  });
+
+  test('of a former provider’s people ends with their next sign-in, not with its return', async () => {
+    const before = await start(provider);
+    const ann = await settle(await before.singleSignOn());
+    const after = await restart(await restart(before, nextProvider), provider);
+    expect(await rolesOf(after.using(ann))).toEqual([401]);
+    await after.singleSignOn();
+    expect(await rolesOf(after.using(ann))).toEqual(['member']);
+  });
+
+  test('is not stored at level 12, and a forced sign-out says so', async () => {
+    const before = await start(noProvider);
+    before.api.shards.level = 12;
+    const { userId: id } = await before.invite();
+    const { api } = await restart(before, provider);
+    const { headers } = await api.request('DELETE', `/api/v1/users/${id}/sessions`, { token: adminToken });
+    expect(headers.get('x-shortlink-warning')).toContain('level 13');
+    expect(await api.users.find(id, { deadlineMs: Infinity, consistency: 'linearizable' })).not.toHaveProperty(
+      'suspendedAtMs',
+    );
+  });
+
+  test.for(['invitation', 'provider'])('follows a forced sign-out of a person with an %s', async (way) => {
+    const { admin, using, invite, accept, singleSignOn: signIn } = await start();
+    const browser = await (way === 'provider' ? signIn({ groups: ['admins'] }) : accept(await invite('admin')));
+    const ann = await settle(browser);
+    const held = await admin.createApiKey({ body: { name: 'phone', role: 'editor', creatorId: email } });
+    await using(ann).revokeUserSessions({ id: ann.id });
+    expect(await rolesOf(using(ann), using(held))).toEqual(['admin', 'editor']);
+    await admin.revokeUserSessions({ id: ann.id });
+    expect(await rolesOf(using(ann), using(held))).toEqual([401, 401]);
+    if (way === 'provider') await signIn();
+    else await accept(await admin.createInvitation({ id: ann.id, body: { role: 'member' } }));
+    expect(await rolesOf(browser, using(ann), using(held))).toEqual([401, 'member', 'member']);
+  });
+});
+
+describe('a person who leaves a SCIM group is suspended, and the other members are not', () => {
+  const patch = (operation: object) => ['PATCH', { Operations: [operation] }] as const;
+  const removals: Record<string, (ann: string, bob: string) => readonly [string, object]> = {
+    'a filter': (ann) => patch({ op: 'remove', path: `members[value eq "${ann}"]` }),
+    'a value': (ann) => patch({ op: 'Remove', path: 'members', value: [{ value: ann }] }),
+    'a replacement': (_, bob) => patch({ op: 'replace', path: 'members', value: [{ value: bob }] }),
+    'a replacement without a path': (_, bob) => patch({ op: 'replace', value: { members: [{ value: bob }] } }),
+    PUT: (_, bob) => ['PUT', { displayName: 'admins', members: [{ value: bob }] }],
+  };
+
+  async function startGroup(displayName: string, level: number) {
+    const people = await start();
+    const members = [];
+    for (const name of ['ann', 'bob']) {
+      const browser = await people.singleSignOn({ email: `${name}@example.com`, groups: ['admins'] }, name);
+      const { id } = await scim(people, 'POST', 'Users', { userName: name, externalId: name });
+      members.push({ value: id, browser, key: people.using(await settle(browser)) });
+    }
+    people.api.shards.level = level;
+    const { id } = await scim(people, 'POST', 'Groups', {
+      displayName,
+      members: members.map(({ value }) => ({ value })),
+    });
+    people.api.shards.level = 13;
+    const clients = members.flatMap(({ browser, key }) => [browser, key]);
+    return {
+      people,
+      path: `Groups/${id}`,
+      ids: members.map(({ value }) => value),
+      roles: async () => rolesOf(...clients),
+    };
+  }
+
+  // The name of the second group is not the one in the claim. The first has no stored members.
+  const groups = [
+    ['admins', 12],
+    ['Link administrators', 13],
+  ] as const;
+  test.for(groups.flatMap((group) => Object.entries(removals).map(([how, removal]) => ({ group, how, removal }))))(
+    'by $how, from $group',
+    async ({ group: [name, level], removal }) => {
+      const { people, path, ids, roles } = await startGroup(name, level);
+      const [ann = '', bob = ''] = ids;
+      const [, rename] = patch({ op: 'replace', value: { externalId: 'g1' } });
+      await scim(people, 'PATCH', path, rename);
+      expect(await roles()).toEqual(['admin', 'admin', 'admin', 'admin']);
+      const [method, body] = removal(ann, bob);
+      await scim(people, method, path, body);
+      expect(await roles()).toEqual([401, 401, 'admin', 'admin']);
+      await people.singleSignOn();
+      expect(await roles()).toEqual([401, 'member', 'admin', 'admin']);
+    },
+  );
+
+  test.for(groups)('by the deletion of %s', async ([name, level]) => {
+    const { people, path, roles } = await startGroup(name, level);
+    await scim(people, 'DELETE', path);
+    expect(await roles()).toEqual([401, 401, 401, 401]);
+  });
+
+  test('from a group that is too large to remember', async () => {
+    const { people, path, ids, roles } = await startGroup('admins', 13);
+    const others = Array.from({ length: 7000 }, (_, i) => i.toString(16).padStart(8, '0'));
+    for (const kept of [ids, ids.slice(1)])
+      await scim(people, 'PUT', path, {
+        displayName: 'admins',
+        members: [...kept, ...others].map((value) => ({ value })),
+      });
+    expect(await roles()).toEqual([401, 401, 'admin', 'admin']);
+  });
+});
+
+describe('after a change of issuer', () => {
+  test.for([
+    { subject: 'other', afterMs: 0 },
+    { subject: 'ann', afterMs: 100 * dayMs },
+  ])('a verified account continues its person: %o', async ({ subject, afterMs }) => {
+    const before = await start(provider);
+    const ann = await settle(await before.singleSignOn());
+    const after = await restart(before, nextProvider, afterMs);
+    const browser = await after.singleSignOn({}, subject);
+    expect(await browser.getLink({ code: ann.code })).toMatchObject({ creatorId: `user:${ann.id}` });
+    expect(await rolesOf(after.using(ann))).toEqual(['member']);
+    expect((await after.admin.listUsers()).users).toMatchObject([{ id: ann.id }]);
+    expect(await (await after.singleSignOn({}, 'third')).getSession()).not.toMatchObject({ userId: ann.id });
+  });
+
+  test.for([
+    { why: 'the old address was unverified', first: { email_verified: false } },
+    { why: 'the old provider did not report verification', first: { email_verified: undefined } },
+    { why: 'the new address is unverified', second: { email_verified: false } },
+    { why: 'the new provider does not report verification', second: { email_verified: undefined } },
+    { why: 'the keys have long been suspended', afterMs: 61 * dayMs },
+    { why: 'the person is banned', isBanned: true },
+  ])('a new account gets nothing if $why', async ({ first, second, afterMs, isBanned }) => {
+    const before = await start(provider);
+    const ann = await settle(await before.singleSignOn(first));
+    if (isBanned) await before.admin.putBan({ kind: 'owner', value: `user:${ann.id}` });
+    const after = await restart(before, nextProvider, afterMs);
+    const browser = await after.singleSignOn(second, 'other');
+    expect(await statusOf(browser.getLink({ code: ann.code }))).toBe(404);
+    expect(await rolesOf(after.using(ann))).toEqual([401]);
+    expect(await statusOf(browser.createLink({ body: { url } }))).toBe(isBanned ? 403 : 200);
+  });
+
+  test.for(['an administrator', 'SCIM'])('a leaver stays deactivated until %s readmits them', async (by) => {
+    const before = await start(provider);
+    const ann = await settle(await before.singleSignOn());
+    const account = await scim(before, 'POST', 'Users', { userName: email, externalId: 'ann', active: false });
+    const after = await restart(before, { ...provider, issuer: `${userPolicy.issuer}/new` });
+    const path = `Users/${account.id}`;
+    expect(await after.admin.getUser({ id: ann.id })).toMatchObject({ disabled: true });
+    expect(await scim(after, 'GET', path)).toMatchObject({ active: false });
+    expect(await scim(after, 'GET', 'Users')).toMatchObject({ Resources: [{ active: false }] });
+    await expect(after.singleSignOn()).rejects.toThrow('disabled');
+    if (by === 'SCIM') await scim(after, 'PATCH', path, { Operations: [{ op: 'replace', value: { active: true } }] });
+    else await after.admin.updateUser({ id: ann.id, body: { disabled: false } });
+    expect(await (await after.singleSignOn()).getSession()).toMatchObject({ userId: ann.id });
+    expect(await rolesOf(after.using(ann))).toEqual([401]);
+  });
+});
+
+test.for([29, 31])('a first sign-in after %i days of suspension', async (days) => {
+  const before = await start(noProvider);
+  const ann = await settle(await before.accept(await before.invite()));
+  const after = await restart(await restart(before, provider), provider, days * dayMs);
+  const browser = await after.singleSignOn({ groups: ['admins'] });
+  expect((await browser.getSession()).userId === ann.id).toBe(days < 30);
+  expect(await rolesOf(after.using(ann))).toEqual([days < 30 ? 'admin' : 401]);
+});
+
+describe('a new address', () => {
+  const next = 'ann.lee@example.com';
+
+  test('keeps the person, and frees the old one', async () => {
+    const { admin, accept, invite, singleSignOn: signIn } = await start();
+    const browser = await accept(await admin.inviteUser({ body: { email, role: 'admin' } }));
+    const { id } = await settle(browser);
+    const user = await admin.updateUser({ id, body: { email: 'Ann.Lee@example.com' } });
+    expect(user).toMatchObject({ id, email: next, name: next, role: 'admin' });
+    expect(await rolesOf(browser)).toEqual(['admin']);
+    expect((await invite()).userId).not.toBe(id);
+    expect(await (await signIn({}, 'successor')).getSession()).not.toMatchObject({ userId: id });
+    expect(await (await signIn({ email: next })).getSession()).toMatchObject({ userId: id });
+  });
+
+  test('is rejected if someone has it, even a disabled person, or if the provider decides it', async () => {
+    const { admin, invite, singleSignOn: signIn } = await start();
+    const { userId: id } = await invite();
+    const other = await settle(await signIn({ email: next }, 'lee'));
+    expect(await statusOf(admin.updateUser({ id: other.id, body: { email: 'lee@example.com' } }))).toBe(412);
+    await admin.updateUser({ id: other.id, body: { disabled: true } });
+    expect(await statusOf(admin.updateUser({ id, body: { email: next } }))).toBe(409);
+    expect(await statusOf(admin.updateUser({ id, body: { email: 'a@b, c@d' } }))).toBe(422);
+  });
+
+  test('lets the next provider continue a person whose old address was unverified', async () => {
+    const before = await start(provider);
+    const { id } = await settle(await before.singleSignOn({ email_verified: false }));
+    const after = await restart(before, nextProvider);
+    await after.admin.updateUser({ id, body: { email: next } });
+    expect(await (await after.singleSignOn({ email: next }, 'lee')).getSession()).toMatchObject({ userId: id });
+  });
+});
