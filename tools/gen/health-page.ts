@@ -4,7 +4,7 @@ import { code, page, table } from './base/markdown.ts';
 
 const intro = `A node can keep serving requests while its uploads, checkpoints, backups, click commits or retention have stopped.
 This page lists those states. They do not affect readiness. A cluster is \`healthy\` only if every node has recently reported that it is in none of them.
-Work that is not configured, such as backups without \`backup.url\`, is not a problem.`;
+Work that was never configured, such as backups in a cluster that has not made any, is not a problem.`;
 
 const places = [
   ['`shortlink info`, the console’s Cluster screen, `GET /api/v1/cluster`', 'Every state, with its nodes and cause'],

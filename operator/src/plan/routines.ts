@@ -17,12 +17,16 @@ const podRetryIntervalMs = 30_000;
  * Services therefore also select a label, with which every pod starts.
  */
 export function planRouting({ pods, nowMs }: Observed, { servesWithoutQuorum = false }: Intent): readonly Routine[] {
-  const hasQuorum = pods.some(({ isReady }) => isReady);
+  const isCutOff = ({ cutOffSinceMs = nowMs }: PodState): boolean => nowMs - cutOffSinceMs >= cutOffGraceMs;
   // A pod leaves only once a pod with a quorum has the label, so the operator can stop after any write.
   const hasReplacement = pods.some(({ isReady, isRouted }) => isReady && isRouted === true);
-  const getsTraffic = ({ isReady, isRouted, cutOffSinceMs = nowMs }: PodState): boolean => {
-    if (isReady || !hasQuorum) return true;
-    return isRouted !== false && !(hasReplacement && nowMs - cutOffSinceMs >= cutOffGraceMs);
+  // A pod that does not respond to the operator, or that is in an election, may still have a quorum.
+  const mayHaveQuorum = pods.some(
+    (pod) => pod.isReady || (pod.isRouted === true && pod.isProbeReady === true && !isCutOff(pod)),
+  );
+  const getsTraffic = (pod: PodState): boolean => {
+    if (pod.isReady || !mayHaveQuorum) return true;
+    return pod.isRouted !== false && !(hasReplacement && isCutOff(pod));
   };
   return pods
     .filter((pod) => !pod.isDeleting && (pod.isRouted !== undefined || servesWithoutQuorum))

@@ -27,7 +27,14 @@ it.each([
 
 it('backups end only if the spec says so', async () => {
   const scene = new Scene();
+  expect(await resultOf(scene, { schedule: '0 3 * * *' })).toEqual(missing);
+  expect(scene.operator.reported.filter((reason) => reason === 'NoBackupUrl')).toHaveLength(1);
+  expect(await resultOf(scene, undefined)).toEqual(unneeded);
+  const { backupReport } = scene.nodes;
+  scene.nodes.backupReport = { ...backupReport, last: { name: 'monday', clusterId: 'c', startedAtMs: 0, bytes: 1 } };
   await resultOf(scene, { url: 's3://backups/links' });
+  await scene.want({ backup: undefined });
+  scene.nodes.backupReport = backupReport;
   expect(await resultOf(scene, undefined)).toEqual(missing);
   expect(await resultOf(scene, { url: '' })).toEqual(unneeded);
   expect(JSON.stringify(scene.double.core.list(resources.statefulSet))).toContain(

@@ -63,6 +63,13 @@ it('neither an election nor an operator that cannot reach the nodes changes the 
   expect(await after(8, { isUnreachable: true })).toEqual(all);
 });
 
+it('neither of them returns a pod that is cut off', async () => {
+  const { after } = await running();
+  await after(8, { leaderless: ['links-1'] });
+  expect(await after(3, { leaderless: all })).toEqual(['links-0', 'links-2']);
+  expect(await after(8, { leaderless: ['links-1'], isUnreachable: true })).toEqual(['links-0', 'links-2']);
+});
+
 it('a pod stays out while the operator restarts, and a pause does not stop the routing', async () => {
   const { scene, after } = await running();
   await after(8, { leaderless: ['links-1'] });

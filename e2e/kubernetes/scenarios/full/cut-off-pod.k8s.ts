@@ -87,7 +87,7 @@ async function restore(world: World, spec: Fields, backupUrl: string): Promise<v
   const restored = await world.createWithoutWaiting({ ...spec, bootstrap });
   await restored.until(
     'the question about backups',
-    ({ status }) => JSON.stringify(status?.conditions ?? []).includes('spec.backup.url='),
+    ({ status }) => JSON.stringify(status?.conditions ?? []).includes('made backups'),
     stepMs,
   );
   await restored.apply({ backup: { url: '' } });

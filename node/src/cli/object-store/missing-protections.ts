@@ -17,7 +17,7 @@ export function warnOfMissingProtections(config: Config, where: string, io: Io):
         `client of its APIs is an admin, and API keys are ignored. Set auth.adminTokenFile or auth.tokensFile ${where}.`,
     );
   }
-  if (backup.url !== '') return;
+  if (backup.isChosen) return;
   const missing = objectStore.url === '' ? 'objectStore.url and backup.url' : 'backup.url';
   io.err(
     `shortlink: warning: the new cluster makes no backups to a second bucket. To make them, set ${missing} ${where}.`,

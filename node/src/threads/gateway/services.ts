@@ -135,8 +135,8 @@ export interface Services extends WebhookServices, Pick<ServiceDependencies, 'de
   readonly streams: StreamService;
   readonly topics: Topics;
   readonly groups: ConsumerGroups;
-  /** Creates and starts the monitor of consumer group lag. One per process is enough. */
   readonly backupRecord: BackupRecord;
+  /** Creates and starts the monitor of consumer group lag. One per process is enough. */
   readonly newLagMonitor: (listener: LagListener) => LagMonitor;
   readonly acks: Acks;
   readonly largeMessages: LargeMessages;

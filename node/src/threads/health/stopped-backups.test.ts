@@ -7,8 +7,8 @@ import type { BackupSummary } from '../../core/backup/backup-state.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { stoppedBackupsProbe } from './stopped-backups.ts';
 
-it('reports a backup of this cluster, also after a failed read, but not one of the cluster that it was restored from', async () => {
-  const world = { nowMs: 0, madeBy: 'source', isReadable: false };
+it('reports a backup of this cluster, also after a failed read, or of the cluster that it replaces, but not of one that it copies', async () => {
+  const world = { nowMs: 0, madeBy: 'source', isReadable: false, isCopy: true };
   const probe = stoppedBackupsProbe({
     record: {
       read: async () => {
@@ -17,7 +17,7 @@ it('reports a backup of this cluster, also after a failed read, but not one of t
         return { ...emptyBackupState(world.madeBy, 0), last };
       },
     },
-    shards: { map: () => ({ clusterId: 'own' }) as ClusterMap },
+    shards: { map: () => ({ clusterId: 'own', rebuilt: { isCopy: world.isCopy } }) as ClusterMap },
     clock: { nowMs: () => world.nowMs, monotonicMs: () => world.nowMs },
     onError: () => expect.unreachable(),
   });
@@ -29,7 +29,7 @@ it('reports a backup of this cluster, also after a failed read, but not one of t
   };
   expect(await problemsAfter({})).toEqual([]);
   expect(await problemsAfter({ isReadable: true })).toEqual([]);
-  expect(await problemsAfter({ madeBy: 'own' })).toEqual([
+  expect(await problemsAfter({ isCopy: false })).toEqual([
     { reason: 'BackupsStopped', message: expect.stringContaining('no backup follows monday') },
   ]);
 });

@@ -28,8 +28,9 @@ export function stoppedBackupsProbe({ record, shards, clock, onError }: Ports): 
     dueAtMs = clock.monotonicMs() + readTimeoutMs;
     const { last } = (await record.read(readWithin(clock, readTimeoutMs))) ?? {};
     dueAtMs = clock.monotonicMs() + rereadMs;
-    // A restored cluster inherits its source's record. The restore has already asked whether to continue those backups.
-    if (last === undefined || last.clusterId !== shards.map()?.clusterId) return;
+    const map = shards.map();
+    // A restored cluster inherits its source's record, and should continue its backups unless it is only a copy.
+    if (last === undefined || (map?.rebuilt?.isCopy === true && last.clusterId !== map.clusterId)) return;
     message =
       `backup.url is not set, so no backup follows ${last.name}; ` +
       'set it again, or set it to an empty value to end the backups';

@@ -119,7 +119,7 @@ type Call = <T>(request: (node: ReachedCluster) => Promise<T>) => Promise<T>;
  */
 async function reachCluster(session: Session, name: string | undefined, io: Io, signal: AbortSignal): Promise<Call> {
   const cluster = await findCluster(session, name, signal);
-  if (cluster.spec.backup?.url === undefined)
+  if ((cluster.spec.backup?.url ?? '') === '')
     throw new CliError('conflict', `${cluster.metadata.name} has no backup bucket: set spec.backup.url first`);
   let node: ReachedCluster | undefined = await queryCluster(session, cluster, signal);
   return async (request) => {

@@ -30,7 +30,7 @@ export function keepHistoryCommand(connect: Connect): Command {
         const { clusterApi, address } = await queryCluster(session, cluster, signal);
         const outcome = await untilKept(async () => clusterApi.keepHistory(address, flags['skip-damaged'], signal));
         printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
-        if (!waits(flags) || outcome.state !== 'kept' || cluster.spec.backup?.url === undefined) return;
+        if (!waits(flags) || outcome.state !== 'kept' || (cluster.spec.backup?.url ?? '') === '') return;
         // The outcome has no name if the node finished between two requests, so the last backup job is awaited.
         const backup = await waitForLastBackup(session, cluster.metadata.name, io, signal);
         if (backup !== undefined) io.err(`backup ${backup} is complete`);

@@ -142,7 +142,7 @@ describe('kubectl shortlink plan', () => {
     const { out } = await new PluginRig(live).run(`plan -f ${file('domains.yaml', JSON.stringify(spec))}`);
     expect(out.split('\n')).toEqual([
       'default/links: no step now',
-      'also applies the settings in spec.domains to Same.example, b.example, new.example, and manages no other domain',
+      'also creates or replaces the settings of Same.example, b.example, new.example, and manages no other domain',
       'also withdraws the role member from the API keys of the namespace web',
       'also revokes the API keys of the namespace docs',
     ]);

@@ -3,8 +3,10 @@
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Program } from '@shortlink/common/cli/program-description.ts';
+import { canonicalJson } from '@shortlink/common/text/canonical-json.ts';
 import { storedCluster } from '../../crd/read-cluster.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
+import type { Plan } from '../../plan/step.ts';
 import { clusters } from '../../reconcile/kube/watched.ts';
 import { readClusterFile } from '../cluster/cluster-file.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
@@ -44,7 +46,7 @@ const filePlanCommand = command({
   },
   run: ({ flags, io }) => {
     const cluster = readClusterFile(flags.file);
-    const plan = planJson(cluster.metadata.name, planNewCluster(cluster), []);
+    const plan = planJson(cluster.metadata.name, withoutIdleSync(planNewCluster(cluster), cluster), []);
     printResult(io, flags.output, plan, () => planText(plan));
     return Promise.resolve();
   },
@@ -99,9 +101,14 @@ function namespaceOf<F extends { readonly namespace: string | undefined }>(
   return { ...flags, namespace: flags.namespace ?? own };
 }
 
-async function planOfLive(session: Session, cluster: ShortLinkCluster, signal: AbortSignal) {
+/** @param live the cluster as it is stored, if `cluster` has the spec of a file */
+async function planOfLive(session: Session, cluster: ShortLinkCluster, signal: AbortSignal, live = cluster) {
   const { plan, warnings } = await planLive(session, cluster, signal);
-  return planJson(`${cluster.metadata.namespace ?? ''}/${cluster.metadata.name}`, plan, warnings);
+  return planJson(
+    `${cluster.metadata.namespace ?? ''}/${cluster.metadata.name}`,
+    withoutIdleSync(plan, cluster, live),
+    warnings,
+  );
 }
 
 async function planOfFile(session: Session, written: ShortLinkCluster, signal: AbortSignal) {
@@ -111,10 +118,16 @@ async function planOfFile(session: Session, written: ShortLinkCluster, signal: A
   if (found === undefined) {
     const fresh = { ...written, metadata: { ...written.metadata, namespace } };
     const warnings = [`${name} does not exist yet: this plan creates it`];
-    return planJson(`${namespace}/${name}`, planNewCluster(fresh), warnings);
+    return planJson(`${namespace}/${name}`, withoutIdleSync(planNewCluster(fresh), fresh), warnings);
   }
   const live = storedCluster(found);
   const metadata = { ...live.metadata, annotations: { ...live.metadata.annotations, ...annotations } };
-  const plan = await planOfLive(session, { ...live, metadata, spec: written.spec }, signal);
+  const plan = await planOfLive(session, { ...live, metadata, spec: written.spec }, signal, live);
   return { ...plan, changes: [...plan.changes, ...keyChanges(live, written)] };
+}
+
+/** Every plan syncs the domains, which is worth showing only if their spec changes. */
+function withoutIdleSync(plan: Plan, cluster: ShortLinkCluster, live?: ShortLinkCluster): Plan {
+  if (canonicalJson(cluster.spec.domains ?? []) !== canonicalJson(live?.spec.domains ?? [])) return plan;
+  return { ...plan, routines: plan.routines.filter(({ kind }) => kind !== 'syncDomains') };
 }

@@ -66,6 +66,8 @@ export async function planLive(session: Session, cluster: ShortLinkCluster, sign
   const view = await viewOrWarn(session, cluster, cached.pods, signal);
   const { secrets, certificates, ...read } = await readSecretsOrWarn(session, cluster, cached.pods, signal);
   const mark = { annotation: appliedAnnotation, digest };
+  // The operator has already seen these pods cut off, so their grace period does not start now.
+  const cutOff = cached.pods.filter(({ metadata }) => cluster.status?.cutOffPods?.includes(metadata.name) === true);
   const seen = assess(cluster, {
     caches,
     cached,
@@ -84,6 +86,7 @@ export async function planLive(session: Session, cluster: ShortLinkCluster, sign
     warnings: await new WarningReader(session.kube, clock).read(cached, signal),
     defaultImage: unsettledImage,
     nowMs: clock.nowMs(),
+    cutOffSinceMs: new Map(cutOff.map(({ metadata }) => [metadata.uid ?? '', 0])),
   });
   return { plan: seen.plan, warnings: [...warnings, ...read.warnings, ...view.warnings] };
 }

@@ -18,7 +18,7 @@ export function planJson(
     refusals: rejections,
     later: later ?? null,
     warnings,
-    changes: routines.flatMap((routine) => routineText(routine) ?? []),
+    changes: routines.map(routineText),
     steps: steps.map(({ action, reason }) => ({
       step: stepText(action),
       reason,
@@ -28,8 +28,8 @@ export function planJson(
   };
 }
 
-/** Describes a routine in words that follow "also". Returns undefined if it has nothing to do. */
-function routineText(routine: Routine): string | undefined {
+/** Describes a routine in words that follow "also". */
+function routineText(routine: Routine): string {
   switch (routine.kind) {
     case 'routePod':
       return routine.isRouted ? `adds ${routine.pod} to the Services` : `removes ${routine.pod} from the Services`;
@@ -38,8 +38,8 @@ function routineText(routine: Routine): string | undefined {
     case 'setTestImage':
       return `gives the pod ${routine.pod} the image ${routine.image}`;
     case 'syncDomains':
-      if (routine.domains.length === 0) return undefined;
-      return `applies the settings in spec.domains to ${routine.domains.join(', ')}, and manages no other domain`;
+      if (routine.domains.length === 0) return 'stops managing all domains, which keep their settings';
+      return `creates or replaces the settings of ${routine.domains.join(', ')}, and manages no other domain`;
     case 'startBackup':
       return 'starts the scheduled backup';
     default:

@@ -32,12 +32,18 @@ const outcomes = { create: 'is complete', verify: 'is intact', delete: 'was dele
  * Builds `status.backup`. It keeps the last known values while no node responds, because users need them most when the
  * cluster is down.
  */
-export function backupStatus({ status }: ShortLinkCluster, report: BackupReport | undefined): BackupStatus | undefined {
+export function backupStatus(
+  { spec, status }: ShortLinkCluster,
+  report: BackupReport | undefined,
+): BackupStatus | undefined {
   if (report === undefined) return status?.backup;
   const { earliestMs, last, verifiedAtMs } = report;
   const lastJobID = endedJobs(report).at(-1)?.id;
   const overtakenJobIDs = report.jobs.filter((job) => !hasEnded(job) && job.id < (lastJobID ?? 0)).map(({ id }) => id);
+  const { last: lastBefore, lastName = '' } = status?.backup ?? {};
   const backup: BackupStatus = {
+    // Nodes without a backup store report no backup, but the last one shows that backups have ended.
+    ...(spec.backup?.url === undefined && lastBefore !== undefined && { last: lastBefore, lastName }),
     // Rounded up to a whole minute, because the start of the retention window moves continuously and every status
     // change triggers another reconciliation.
     ...(earliestMs === undefined ? {} : { earliest: timeText(Math.ceil(earliestMs / minuteMs) * minuteMs) }),
@@ -88,13 +94,13 @@ export function backupVerdicts(
   ];
 }
 
-/** Whether the spec configures backups, or did so earlier. */
+/** Whether the spec configures backups, or the operator has seen one. */
 function expectsBackups({ spec, status }: ShortLinkCluster): boolean {
   // The retention window applies to the object store, and the API server adds the defaults of the other fields.
   const isConfigured = Object.entries(spec.backup ?? {}).some(
     ([field, value]) => field !== 'window' && !isDefault(`spec.backup.${field}`, value),
   );
-  return isConfigured || status?.conditions?.some(({ type }) => type === 'BackupsCurrent') === true;
+  return isConfigured || status?.backup?.last !== undefined;
 }
 
 function firstBackupText(url: string, { jobs }: BackupReport, isScheduled: boolean): string {

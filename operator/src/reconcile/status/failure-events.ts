@@ -9,6 +9,7 @@ export const failureEventTable = {
   QuorumLost: 'A shard or the meta group has lost its quorum.',
   NotReady: '`Ready` has become false for another reason, other than `spec.suspend`.',
   NodeOut: 'A node has become OUT, so its replicas and chunks move to other nodes.',
+  NoBackupUrl: 'Backups were configured or made, but `spec.backup.url` is not set.',
   RolloutBlocked: '`Blocked` has become true.',
   RolloutStalled: '`Stalled` has become true.',
 } as const;
@@ -33,6 +34,10 @@ export function newFailureEvents(cluster: ShortLinkCluster, status: ShortLinkClu
     const wasOut = before.nodes?.some((node) => node.id === id && node.state === 'OUT') === true;
     if (state === 'OUT' && !wasOut) warn('NodeOut', `Node ${pod} (${id}) is OUT, because it has stopped responding.`);
   }
+
+  const noUrl = status.conditions?.find(({ reason }) => reason === 'NoBackupUrl');
+  if (noUrl !== undefined && before.conditions?.some(({ reason }) => reason === noUrl.reason) !== true)
+    warn('NoBackupUrl', noUrl.message);
 
   for (const { type, message } of status.conditions ?? [])
     if ((type === 'Blocked' || type === 'Stalled') && !isTrue(before.conditions, type)) warn(`Rollout${type}`, message);
