@@ -36,7 +36,7 @@ export const linkImporters: Readonly<Record<string, string>> = {
   'core/chunk/rows/target-rows.ts': 'divides click segments between shards',
   'engine/resharding/filler.ts': 'copies click segments and link histories',
   // Restores.
-  'engine/recovery/restore/choose-source.ts': 'rejects an unfinished bulk load',
+  'engine/recovery/restore/read-inventory.ts': 'finds an unfinished bulk load',
   'engine/recovery/restore/hot-rows.ts': 'rebuilds the indexes of links',
   'engine/recovery/restore/count-links.ts': 'counts the recovered links',
   'engine/recovery/restore/withdrawn-access.ts': 'dates the first missing write by its link',

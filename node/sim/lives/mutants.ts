@@ -49,7 +49,7 @@ export const lifeMutants: readonly LifeMutant[] = [
     likelySeed: 27,
     source: [
       {
-        file: 'engine/recovery/restore/open-source.ts',
+        file: 'engine/recovery/restore/count-restores.ts',
         from: 'const fullRateSeconds = ',
         to: 'const fullRateSeconds = Infinity * ',
       },
@@ -108,7 +108,9 @@ export const lifeMutants: readonly LifeMutant[] = [
     breaks: 'current backups restore',
     episode: 'installBeforeRestoring',
     likelySeed: 1,
-    source: [{ file: 'engine/recovery/restore/plan-restore.ts', from: 'related.length < heads.length', to: 'false' }],
+    source: [
+      { file: 'core/backup/restore/plan-restore.ts', from: 'if (!heads.every(', to: 'if (false && !heads.every(' },
+    ],
   },
   {
     name: 'a restore without --replace passes over a newer backup',
@@ -116,7 +118,7 @@ export const lifeMutants: readonly LifeMutant[] = [
     episode: 'revertObjects',
     likelySeed: 1,
     source: [
-      { file: 'engine/recovery/restore/plan-restore.ts', from: 'if (!isChosen && ', to: 'if (options.replaces && ' },
+      { file: 'core/backup/restore/plan-restore.ts', from: 'if (!isChosen && ', to: 'if (options.replaces && ' },
     ],
   },
   {
@@ -162,14 +164,14 @@ export const lifeMutants: readonly LifeMutant[] = [
     breaks: 'current backups restore',
     episode: 'restoreTwice',
     likelySeed: 1,
-    source: [{ file: 'engine/recovery/restore/replaced-clusters.ts', from: 'if (copy) return', to: 'return' }],
+    source: [{ file: 'core/backup/restore/relatives.ts', from: 'replaced: copy ?', to: 'replaced: true ?' }],
   },
   {
     name: '--replace chooses between two histories',
     breaks: 'current backups restore',
     episode: 'revertVolumes',
     likelySeed: 2,
-    source: [{ file: 'engine/recovery/restore/plan-restore.ts', from: '(hasOtherHistory || ', to: '(false || ' }],
+    source: [{ file: 'core/backup/restore/plan-restore.ts', from: '(hasOtherHistory || ', to: '(false || ' }],
   },
   {
     name: 'damaged checkpoints are restored as an empty shard beside an intact backup',
@@ -178,7 +180,7 @@ export const lifeMutants: readonly LifeMutant[] = [
     likelySeed: 1,
     source: [
       { file: 'cli/object-store/restore-flags.ts', from: "config.backup.url !== ''", to: 'false' },
-      { file: 'engine/recovery/restore/plan-restore.ts', from: 'if (skipDamaged) return;', to: 'return;' },
+      { file: 'core/backup/restore/plan-restore.ts', from: 'if (skipDamaged) return', to: 'return' },
     ],
   },
   {

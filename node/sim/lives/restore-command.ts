@@ -8,9 +8,8 @@ import { restoreVolume } from '../../src/cli/commands/recovery/cluster-rebuild-v
 import type { NodeVolume, VolumeRequest } from '../../src/cli/object-store/node-volume.ts';
 import type { BackupSummary } from '../../src/core/backup/backup-state.ts';
 import type { BackupStore } from '../../src/engine/cold/object-store/documents.ts';
-import { restoreCluster } from '../../src/engine/recovery/restore/restore-cluster.ts';
+import { previewRestore, restoreCluster } from '../../src/engine/recovery/restore/restore-cluster.ts';
 import type { RestoreContext } from '../../src/engine/recovery/restore/restore-context.ts';
-import { previewRestore } from '../../src/engine/recovery/restore/restore-summary.ts';
 import { readIdentity } from '../../src/engine/storage/directory.ts';
 import { engineConfig } from '../../src/threads/engine/engine-settings.ts';
 import { FakeDisk, FakePlatter } from '../disk/disk.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { SettingNames } from '../../engine/recovery/restore/restore-context.ts';
+import type { SettingNames } from '../../core/backup/restore/restore-error.ts';
 
 /** Kubernetes users set these fields of a ShortLinkCluster instead of flags. */
 export const bootstrapFields: SettingNames = {

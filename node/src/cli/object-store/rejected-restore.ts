@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { SourceRunningError } from '../../engine/recovery/restore/restore-context.ts';
+import { SourceRunningError } from '../../core/backup/restore/restore-error.ts';
 
 /**
  * Runs `restore`, unless it has already found its source running for the ShortLinkCluster with this UID. Volumes outlive

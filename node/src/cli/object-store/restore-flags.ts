@@ -6,8 +6,8 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { OptionTable, RawValues } from '@shortlink/common/config/options.ts';
 import { backupStoreSettings } from '../../config/backup-options.ts';
 import type { Config } from '../../config/options.ts';
-import { flagNames } from '../../engine/recovery/restore/restore-context.ts';
-import type { SettingNames } from '../../engine/recovery/restore/restore-context.ts';
+import { flagNames } from '../../core/backup/restore/restore-error.ts';
+import type { SettingNames } from '../../core/backup/restore/restore-error.ts';
 import type { RestoreRequest } from '../../offline/restore-volumes.ts';
 import { parseRestoreTime } from './restore-time.ts';
 

@@ -26,8 +26,8 @@ import { keySuffix, namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import { inRange } from '../../../core/statemachine/rows/routing-range.ts';
 import { objectSource } from '../../../engine/cold/object-store/object-source.ts';
-import { chooseCluster } from '../../../engine/recovery/restore/choose-source.ts';
 import { readBackup } from '../../../engine/recovery/restore/read-backup.ts';
+import { readListing } from '../../../engine/recovery/restore/read-inventory.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { adminToken, servicesOver, startApi } from '../../../servers/testing/api-fixture.ts';
 import { fakeDependencies, FakeShards } from '../../../services/testing/fake-shards.ts';
@@ -72,7 +72,10 @@ async function readTarget() {
   const from = { objects, codec };
   const idle = { sleep: async () => {}, yieldThread: async () => {}, onProgress: () => {} };
   const context = { from, to: from, clock: systemClock, random: new SystemRandom(), ...idle };
-  const stored = await readBackup(context, (await chooseCluster(from, undefined)).clusterId);
+  const stored = await readBackup(
+    context,
+    defined((await readListing(from, 'source')).clusters[0], 'the cluster').clusterId,
+  );
   expect([stored.problems, isClusterMap(stored.map)]).toEqual([[], true]);
   const shards = [];
   for (const { info, manifest } of stored.shards) {

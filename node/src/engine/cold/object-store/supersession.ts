@@ -4,6 +4,8 @@ import type { ClusterId } from '@shortlink/common/ids.ts';
 import { supersededName } from '../../../core/backup/backup-names.ts';
 import type { Sha256Of } from '../../../core/backup/checked-json.ts';
 import { decodeDocument } from '../../../core/backup/manifests.ts';
+import { successorsOf } from '../../../core/backup/restore/inventory.ts';
+import type { Marker, Markers } from '../../../core/backup/restore/inventory.ts';
 import type { ObjectStore } from '../../../ports/object-store.ts';
 import type { BackupStore } from './documents.ts';
 
@@ -17,6 +19,20 @@ export class SupersededError extends Error {
 const readTimeoutMs = 20_000;
 const markerMaxBytes = 64 * 1024;
 
+/** @throws ObjectStoreError */
+async function readMarker(objects: ObjectStore, clusterId: ClusterId, sha256Of: Sha256Of): Promise<Marker | undefined> {
+  const name = supersededName(clusterId);
+  const bytes = await objects.get(name, { timeoutMs: readTimeoutMs, maxBytes: markerMaxBytes });
+  if (bytes === undefined) return undefined;
+  try {
+    return decodeDocument(bytes, { kind: 'superseded', clusterId, name }, sha256Of);
+  } catch (error) {
+    // The cluster is superseded even if the marker is damaged.
+    if (error instanceof DecodeError) return { by: 'unknown' };
+    throw error;
+  }
+}
+
 /**
  * Returns the cluster that superseded `clusterId`, `unknown` if the marker is damaged, or undefined if there is no
  * marker.
@@ -26,30 +42,32 @@ export async function supersededBy(
   clusterId: ClusterId,
   sha256Of: Sha256Of,
 ): Promise<ClusterId | undefined> {
-  const name = supersededName(clusterId);
-  const bytes = await objects.get(name, { timeoutMs: readTimeoutMs, maxBytes: markerMaxBytes });
-  if (bytes === undefined) return undefined;
-  try {
-    return decodeDocument(bytes, { kind: 'superseded', clusterId, name }, sha256Of).by;
-  } catch (error) {
-    // The cluster is superseded even if the marker is damaged.
-    if (error instanceof DecodeError) return 'unknown';
-    throw error;
-  }
+  return (await readMarker(objects, clusterId, sha256Of))?.by;
 }
 
-/** Follows the `superseded-by` markers to their end. After an interrupted `keep-history`, they lead back to the start. */
-export async function lastSuccessor(
+/**
+ * Reads the markers of these clusters, and of those to which they lead. `onError` can convert the store's failure to read one.
+ * @throws ObjectStoreError
+ */
+export async function readMarkers(
   { objects, codec }: BackupStore,
-  clusterId: ClusterId,
-): Promise<ClusterId | undefined> {
-  const seen = new Set([clusterId]);
-  for (let last: ClusterId | undefined; ;) {
-    const by: ClusterId | undefined = await supersededBy(objects, last ?? clusterId, (bytes) => codec.sha256Of(bytes));
-    if (by === undefined || seen.has(by)) return last;
-    seen.add(by);
-    last = by;
+  clusters: readonly ClusterId[],
+  onError?: (error: unknown) => Error,
+): Promise<Markers> {
+  const markers = new Map<ClusterId, Marker | Error>();
+  const waiting = new Set(clusters);
+  for (const id of waiting) {
+    const marker = await readMarker(objects, id, (bytes) => codec.sha256Of(bytes)).catch(onError);
+    if (marker === undefined) continue;
+    markers.set(id, marker);
+    if (!(marker instanceof Error) && marker.by !== 'unknown') waiting.add(marker.by);
   }
+  return markers;
+}
+
+/** Returns the cluster at the end of the `superseded-by` markers, if this one has a marker. @throws ObjectStoreError */
+export async function lastSuccessor(store: BackupStore, clusterId: ClusterId): Promise<ClusterId | undefined> {
+  return successorsOf(await readMarkers(store, [clusterId]), clusterId).at(-1);
 }
 
 /**

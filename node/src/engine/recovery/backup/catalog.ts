@@ -2,22 +2,17 @@
 // Reads the manifests of the backups in a backup store.
 import { summaryOf } from '../../../core/backup/backup-contents.ts';
 import { entryOf } from '../../../core/backup/backup-heads.ts';
-import type { BackupEntry } from '../../../core/backup/backup-heads.ts';
 import { backupManifestName, backupOfName, backupsPrefix } from '../../../core/backup/backup-names.ts';
 import { comparePositions, positionOf } from '../../../core/backup/backup-order.ts';
 import type { BackupPosition } from '../../../core/backup/backup-order.ts';
 import type { BackupSummary, DamagedObject } from '../../../core/backup/backup-state.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
+import type { Catalog } from '../../../core/backup/restore/inventory.ts';
 import type { BackupList } from '../../../ports/backups.ts';
 import { listObjects } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { ObjectMissingError } from '../../cold/object-store/object-source.ts';
 import { readDocumentOrError, rejectionOrThrow } from './damage.ts';
-
-export interface Catalog {
-  readonly backups: readonly (BackupEntry & Pick<ListedBackup, 'modifiedMs'> & Pick<BackupManifest, 'keepMs'>)[];
-  readonly damaged: readonly (DamagedObject & Pick<ListedBackup, 'modifiedMs'>)[];
-}
 
 interface ListedBackup {
   readonly name: string;

@@ -9,7 +9,7 @@ import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { getDocument } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
-import { ObjectMissingError, isDamage, objectSource } from '../../cold/object-store/object-source.ts';
+import { isDamage, ObjectMissingError, objectSource } from '../../cold/object-store/object-source.ts';
 import type { Pacing } from '../../cold/object-store/paced-source.ts';
 import { checkObjectBytes, verifyObject } from '../../cold/object-store/verify-object.ts';
 
@@ -56,6 +56,12 @@ export async function damageIn(work: () => Promise<void>): Promise<Error | undef
     if (isDamage(error)) return error;
     throw error;
   }
+}
+
+/** Returns the error if it is a failure of the store. Throws all others. */
+export function failureOrThrow(error: unknown): ObjectStoreError {
+  if (error instanceof ObjectStoreError) return error;
+  throw error;
 }
 
 /** Returns the error if the store has rejected a request permanently, as for an archived object. Throws all others. */

@@ -5,8 +5,6 @@ import { limits } from '@shortlink/common/limits.ts';
 import { clusterManifestPrefix, manifestsPrefix } from '../../../core/backup/backup-names.ts';
 import { clusterOfName } from '../../../core/lifecycle/chunk-names.ts';
 import type { ObjectPage, ObjectStore } from '../../../ports/object-store.ts';
-import type { BackupStore } from '../../cold/object-store/documents.ts';
-import { supersededBy } from '../../cold/object-store/supersession.ts';
 
 const timeoutMs = 30_000;
 /**
@@ -37,37 +35,6 @@ export async function* clustersIn(objects: ObjectStore): AsyncGenerator<ClusterI
       page = page.nextCursor === undefined ? undefined : await pageOf(digit, page.nextCursor);
     }
   }
-}
-
-interface Candidate {
-  readonly clusterId: ClusterId;
-  readonly by: ClusterId | undefined;
-  readonly hasUploads: boolean;
-}
-
-/**
- * Returns the clusters that a restore can use if the user names no cluster: those that have not been superseded. A
- * cluster that has uploaded nothing was created by a restore and has not run yet, so it is ignored if any other cluster
- * has data.
- */
-export async function defaultSources({
-  objects,
-  codec,
-}: BackupStore): Promise<Readonly<Record<'matches' | 'withUploads', readonly ClusterId[]>>> {
-  const all: Candidate[] = [];
-  for await (const clusterId of clustersIn(objects)) {
-    const by = await supersededBy(objects, clusterId, (bytes) => codec.sha256Of(bytes));
-    all.push({ clusterId, by, hasUploads: await hasUploads(objects, clusterId) });
-  }
-  const withUploads = all.filter((one) => one.hasUploads);
-  const candidates = withUploads.length > 0 ? withUploads : all;
-  const current = candidates.filter(({ by }) => by === undefined);
-  // If all clusters are superseded, fall back to the clusters from which a restore was started but never finished.
-  const begun =
-    current.length > 0 ? [] : candidates.filter(({ by }) => !candidates.some((one) => one.clusterId === by));
-  const matches = current.length > 0 ? current : begun;
-  const ids = (some: readonly Candidate[]): ClusterId[] => some.map(({ clusterId }) => clusterId);
-  return { matches: ids(matches), withUploads: ids(withUploads) };
 }
 
 /** @throws ObjectStoreError */

@@ -13,6 +13,8 @@ import {
   supersededName,
 } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
+import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
+import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { retentionMs } from '../../../core/backup/retention-window.ts';
 import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import { clusterOfName, clusterPrefix, nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
@@ -24,12 +26,10 @@ import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import type { NodeRole } from '../../cold/base/node-role.ts';
 import { copyObject } from '../../cold/object-store/copy-object.ts';
 import { listObjects, listSequence, putDocument } from '../../cold/object-store/documents.ts';
+import { lastSuccessor } from '../../cold/object-store/supersession.ts';
 import { damageIn, readDocumentOrError } from '../backup/damage.ts';
 import { hasManifest } from '../backup/find-clusters.ts';
-import { isSuperseded } from '../restore/choose-source.ts';
 import { readBackup } from '../restore/read-backup.ts';
-import type { StoredShard } from '../restore/read-backup.ts';
-import { RestoreError } from '../restore/restore-context.ts';
 
 const call = { timeoutMs: 20_000 };
 const sweepEveryMs = 60 * 60_000;
@@ -154,7 +154,7 @@ export class SavedHistorySweep {
       const { by } = marker;
       const savedIds = Array.from({ length: timelinesMax }, (_, timeline) => savedIdOf(context, by, timeline));
       if (!savedIds.includes(clusterId)) continue;
-      const isOrphaned = (await isSuperseded(context, by)) || !(await hasManifest(context.objects, by));
+      const isOrphaned = (await lastSuccessor(context, by)) !== undefined || !(await hasManifest(context.objects, by));
       if (isOrphaned) found.push({ clusterId, by });
     }
     return found;

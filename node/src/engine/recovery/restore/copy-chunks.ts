@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ClusterId } from '@shortlink/common/ids.ts';
+import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
+import type { StoredCluster } from '../../../core/backup/restore/stored-state.ts';
 import { nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
 import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { copyObject, uploadObject } from '../../cold/object-store/copy-object.ts';
 import type { Pacing } from '../../cold/object-store/paced-source.ts';
 import { damageIn, damageOfBytes } from '../backup/damage.ts';
 import { irreparableDamage, isReplaced, sourceOf } from './intact-copies.ts';
-import type { StoredCluster } from './read-backup.ts';
-import { RestoreError } from './restore-context.ts';
 import type { RestoreContext } from './restore-context.ts';
 
 /** The number of chunks copied concurrently. Each needs memory for two upload parts. */

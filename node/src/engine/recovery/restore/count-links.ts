@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the links that a restore has recovered, so that the user can recognize a wrong or empty source.
+import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { decodeLinkLife } from '../../../core/links/rows/link-row.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { damageIn } from '../backup/damage.ts';
 import { openReader } from './hot-rows.ts';
-import type { StoredShard } from './read-backup.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { timeOf } from './restore-shard.ts';
 import { linkRange, newestRows, sourcesOf } from './stored-rows.ts';

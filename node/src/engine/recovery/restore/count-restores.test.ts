@@ -7,7 +7,7 @@ import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { appendCommand } from '../../../services/data/streams/streams.ts';
-import { FakeShards, fakeDependencies } from '../../../services/testing/fake-shards.ts';
+import { fakeDependencies, FakeShards } from '../../../services/testing/fake-shards.ts';
 import { mintClusterId } from '../../cluster/cluster-ids.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the restores that preceded this one, so that streams never reuse message numbers that an earlier cluster
-// assigned (ST-I1).
+// Finds the restore count and the revisions that earlier clusters may have used, so that the new one reuses neither a
+// revision nor the number of a stream message (ST-I1).
 import type { ClusterId, Revision } from '@shortlink/common/ids.ts';
 import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
-import type { ClusterMap, Rebuilt } from '../../../core/cluster/cluster-map.ts';
-import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
-import { ObjectStoreError } from '../../../ports/object-store.ts';
-import { supersededBy } from '../../cold/object-store/supersession.ts';
-import { clustersIn } from '../backup/find-clusters.ts';
-import { readMap, readNewestRevision } from './read-backup.ts';
-import type { RestoreContext } from './restore-context.ts';
+import { readableBackups } from '../../../core/backup/restore/inventory.ts';
+import { objectStoresOf } from '../../../core/backup/restore/relatives.ts';
+import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
+import type { Rebuilt } from '../../../core/cluster/cluster-map.ts';
+import { failureOrThrow } from '../backup/damage.ts';
+import type { OpenSource } from './open-source.ts';
+import { readNewestRevision } from './read-backup.ts';
+import { storeOf } from './read-inventory.ts';
 
 /**
  * Limits how many unreadable clusters are counted as earlier restores. The format of stream message numbers allows only
@@ -23,67 +24,69 @@ const guessesMax = 16;
 const countMax = 2 ** 20;
 
 /**
+ * An upper bound on a shard's write rate. The number of revisions that a shard assigned after a backup is not recorded
+ * anywhere, so it is estimated from this rate.
+ */
+const revisionsPerSecond = 2 ** 16;
+/**
+ * Beyond this age, only one revision is skipped per second, so that even a century keeps revisions below 2^41, which
+ * leaves most of their range to later restores.
+ */
+const fullRateSeconds = 365 * 86_400;
+
+/** Returns the highest revision that the old cluster may have assigned after the restored state. @throws ObjectStoreError */
+export async function laterRevision(
+  { context, stored, named }: OpenSource,
+  { atMs }: SourceOptions,
+): Promise<Revision> {
+  if (named === undefined) return atMs === undefined ? 0 : readNewestRevision(context, stored.map.clusterId);
+  const ageSeconds = Math.ceil(Math.max(0, context.clock.nowMs() - named.startedAtMs) / 1000);
+  const revision = Math.max(...named.shards.map(({ checkpoint }) => checkpoint.revision));
+  return revision + Math.min(ageSeconds, fullRateSeconds) * revisionsPerSecond + ageSeconds;
+}
+
+/**
  * Computes the new cluster's restore count, which must exceed that of every cluster descended from the same original
  * cluster (the origin).
  *
  * The backup's own count is not enough: an earlier restore of the same backup may have created a cluster that wrote
  * nothing but its first manifest. An unreadable cluster does not block recovery; that cluster counts as one more
- * restore, and is listed in `problems`. If `context.from` is a backup store, `inBackups` is the highest count in that
- * store.
+ * restore, and is listed in `problems`.
  * @returns the count, and the highest revision of any related cluster, such as an earlier restore of the same cluster.
- * @throws ObjectStoreError if a listing fails with a retryable error.
  */
 export async function countRestores(
-  context: RestoreContext,
-  old: ClusterMap,
+  { context, inventory, stored, named }: Pick<OpenSource, 'context' | 'inventory' | 'stored' | 'named'>,
   newId: ClusterId,
-  inBackups?: number,
 ): Promise<{ readonly rebuilt: Rebuilt; readonly revision: Revision; readonly problems: readonly string[] }> {
-  const { origin, count } = rebuiltOf(old);
-  let highest = Math.max(count, inBackups ?? 0);
+  const { origin, count } = rebuiltOf(stored.map);
+  const backups = named === undefined ? [] : readableBackups(inventory).backups;
+  let highest = Math.max(count, ...backups.map(({ rebuilt }) => (rebuilt.origin === origin ? rebuilt.count : 0)));
   let revision = 0;
   const unread = new Map<string, string>();
-  for (const from of new Set(inBackups === undefined ? [context.from, context.to] : [context.to])) {
-    const ids = new Set(from === context.from && inBackups === undefined ? [old.clusterId] : []);
-    try {
-      for await (const id of clustersIn(from.objects)) ids.add(id);
-    } catch (error) {
-      if (!(error instanceof ObjectStoreError) || error.retryable) throw error;
-      unread.set('the list of clusters', error.message);
-    }
-    for (const id of ids) {
-      const found = await countOf({ ...context, from }, id, { origin, newId });
-      highest = Math.max(highest, found.count);
-      if (id !== old.clusterId) revision = Math.max(revision, found.revision ?? 0);
-      if (found.problem !== undefined) unread.set(`cluster ${id}`, found.problem);
+  for (const { name, clusters, markers, failure } of objectStoresOf(inventory, named ?? stored)) {
+    if (failure !== undefined) unread.set('the list of clusters', failure.message);
+    for (const { clusterId, map } of clusters) {
+      const what = `cluster ${clusterId}`;
+      if (map === undefined || map instanceof Error || rebuiltOf(map).count > countMax) {
+        unread.set(what, map instanceof Error ? map.message : 'it has no usable manifest');
+        continue;
+      }
+      if (rebuiltOf(map).origin !== origin) continue;
+      const marker = markers.get(clusterId);
+      // Count the superseding cluster too, because it may be in an object store that this restore cannot see.
+      const hasSuccessor = marker !== undefined && !(marker instanceof Error) && marker.by !== newId;
+      highest = Math.max(highest, rebuiltOf(map).count + (hasSuccessor ? 1 : 0));
+      if (marker instanceof Error) unread.set(what, marker.message);
+      if (clusterId === stored.map.clusterId) continue;
+      const newest = await readNewestRevision({ ...context, from: storeOf(context, name) }, clusterId).catch(
+        failureOrThrow,
+      );
+      if (newest instanceof Error) unread.set(what, newest.message);
+      else revision = Math.max(revision, newest);
     }
   }
   const problems = [...unread]
     .slice(0, guessesMax)
     .map(([what, why]) => `cannot read ${what}; assuming one earlier rebuild when numbering stream messages: ${why}`);
   return { rebuilt: { origin, count: highest + problems.length + 1 }, revision, problems };
-}
-
-/** Returns the highest restore count that a cluster's objects show for this origin. */
-async function countOf(
-  context: RestoreContext,
-  id: ClusterId,
-  { origin, newId }: { readonly origin: ClusterId; readonly newId: ClusterId },
-): Promise<{ readonly count: number; readonly revision?: Revision; readonly problem?: string }> {
-  const { objects, codec } = context.from;
-  let count = 0;
-  try {
-    const map = await readMap(context, id);
-    const other = isClusterMap(map) ? rebuiltOf(map) : undefined;
-    if (other === undefined || other.count > countMax) return { count, problem: 'it has no usable manifest' };
-    if (other.origin !== origin) return { count };
-    count = other.count;
-    // Count the superseding cluster too, because it may be in an object store that this restore cannot see.
-    const by = await supersededBy(objects, id, (bytes) => codec.sha256Of(bytes));
-    if (by !== undefined && by !== newId) count++;
-    return { count, revision: await readNewestRevision(context, id) };
-  } catch (error) {
-    if (!(error instanceof ObjectStoreError)) throw error;
-    return { count, problem: error.message };
-  }
 }

@@ -43,7 +43,18 @@ export function placeInStore(name: string, { objects }: BackupStore, cluster: Cl
   return { name, open: (object) => objectSource(objects, nameInCluster(object.name, cluster), object.sizeBytes) };
 }
 
-export function placeOnVolume(copies: ChunkCopies): Place {
+/** Returns a store whose damaged objects are read from `others`, or else from the volume. */
+export function withSpares(
+  { objects, codec }: BackupStore,
+  others: readonly (Place | undefined)[],
+  volume: ChunkCopies | undefined,
+  manifests?: Spares['manifests'],
+): SourceStore {
+  const places = [...others, volume && placeOnVolume(volume)].filter((one) => one !== undefined);
+  return { objects, codec, spares: { places, manifests, damaged: new Map() } };
+}
+
+function placeOnVolume(copies: ChunkCopies): Place {
   const open = ({ name }: ChunkObject): ChunkSource => ({
     read: async (offset, length) => {
       const bytes = await copies.read(name, offset, length);

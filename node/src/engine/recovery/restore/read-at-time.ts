@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the documents that a cluster had stored by a given time, for a point-in-time restore.
 import type { ClusterId } from '@shortlink/common/ids.ts';
+import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
+import type { Explanation } from '../../../core/backup/restore/restore-error.ts';
+import type { StoredCluster } from '../../../core/backup/restore/stored-state.ts';
 import { restorableSinceMs } from '../backup/restorable-range.ts';
 import { readBackup } from './read-backup.ts';
-import type { StoredCluster } from './read-backup.ts';
-import { RestoreError } from './restore-context.ts';
-import type { Explanation, RestoreContext } from './restore-context.ts';
+import type { RestoreContext } from './restore-context.ts';
 
 /** @throws RestoreError if the time is outside the retention window, or ObjectStoreError. */
 export async function readAtTime(

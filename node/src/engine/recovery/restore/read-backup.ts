@@ -9,34 +9,19 @@ import {
   shardManifestPrefix,
 } from '../../../core/backup/backup-names.ts';
 import type { BackupDocument, CheckpointManifest, ShardManifest } from '../../../core/backup/manifests.ts';
+import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
+import { missingData } from '../../../core/backup/restore/stored-state.ts';
+import type { StoredCluster, StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { getDocument } from '../../cold/object-store/documents.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { sequenceOf } from '../backup/restorable-range.ts';
 import { irreparableDamage } from './intact-copies.ts';
-import { RestoreError } from './restore-context.ts';
 import type { RestoreContext } from './restore-context.ts';
 
 type ReadContext = Pick<RestoreContext, 'from' | 'yieldThread'>;
-
-/** A shard's data in the object store. */
-export interface StoredShard {
-  readonly info: ShardInfo;
-  /** Undefined if no manifest was ever published, which means that the shard uploaded nothing. */
-  readonly manifest: ShardManifest | undefined;
-  /** The newest checkpoint that passed full verification, or undefined if none is usable. */
-  readonly checkpoint: CheckpointManifest | undefined;
-}
-
-export interface StoredCluster {
-  readonly map: ClusterMap;
-  readonly shards: readonly StoredShard[];
-  /** Descriptions of everything that was damaged or missing. */
-  readonly problems: readonly string[];
-  /** The names of damaged or missing shard manifests, for which older manifests were used instead. */
-  readonly lostManifests: readonly string[];
-}
 
 /**
  * Reads a cluster's newest undamaged backup from the object store, or the newest one written by `atMs`.
@@ -72,7 +57,7 @@ export function assertSupported(map: ClusterMap): void {
 export async function readNewestRevision(context: RestoreContext, clusterId: ClusterId): Promise<Revision> {
   const reader = new BackupReader(context, clusterId);
   let revision = 0;
-  for (const { id } of (await readMap(context, clusterId))?.shards ?? []) {
+  for (const { id } of (await readMap(context.from, clusterId))?.shards ?? []) {
     const manifest = await reader.newest('shard', shardManifestPrefix(clusterId, id));
     const checkpoint = await reader.newest('checkpoint', checkpointPrefix(clusterId, id));
     revision = Math.max(revision, manifest?.revision ?? 0, checkpoint?.revision ?? 0);
@@ -87,7 +72,7 @@ export async function newerCheckpointAtMs(context: RestoreContext, backup: Store
   const reader = new BackupReader(live, clusterId);
   const times: number[] = [];
   try {
-    for (const { id } of (await readMap(live, clusterId))?.shards ?? []) {
+    for (const { id } of (await readMap(context.to, clusterId))?.shards ?? []) {
       const checkpoint = await reader.newest('checkpoint', checkpointPrefix(clusterId, id));
       const restored = backup.shards.find(({ info }) => info.id === id)?.checkpoint?.revision ?? 0;
       if (checkpoint !== undefined && checkpoint.revision > restored) times.push(checkpoint.takenAtMs);
@@ -100,8 +85,13 @@ export async function newerCheckpointAtMs(context: RestoreContext, backup: Store
 }
 
 /** Returns the newest undamaged map of a cluster. @throws ObjectStoreError */
-export async function readMap(context: RestoreContext, clusterId: ClusterId): Promise<ClusterMap | undefined> {
-  return (await new BackupReader(context, clusterId).newest('cluster', clusterManifestPrefix(clusterId)))?.map;
+export async function readMap(from: BackupStore, clusterId: ClusterId): Promise<ClusterMap | undefined> {
+  return (
+    await new BackupReader({ from, yieldThread: async () => {} }, clusterId).newest(
+      'cluster',
+      clusterManifestPrefix(clusterId),
+    )
+  )?.map;
 }
 
 type DocumentOf<K> = Extract<BackupDocument, { readonly kind: K }>;
@@ -204,12 +194,4 @@ class BackupReader {
     }
     return true;
   }
-}
-
-/** Describes the data of a shard that the object store lacks, if any. */
-export function missingData({ info: { id }, manifest, checkpoint }: StoredShard): string | undefined {
-  if (manifest === undefined) return `shard ${id} has no manifest: none of its data is in the object store`;
-  if (checkpoint === undefined)
-    return `shard ${id} has no usable checkpoint: rows that were not yet in a chunk are lost`;
-  return undefined;
 }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the source of each shard during a restore: either the data salvaged from a surviving node or the cluster's
 // own backup, whichever is newer.
+import type { ClusterId } from '@shortlink/common/ids.ts';
 import { compareLogs } from '@shortlink/common/salvage/messages.ts';
+import { missingData } from '../../../core/backup/restore/stored-state.ts';
+import type { StoredCluster, StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { listObjects } from '../../cold/object-store/documents.ts';
 import {
   damageOfReplica,
@@ -13,18 +16,22 @@ import {
   survivorPrefix,
 } from '../salvage/salvage-documents.ts';
 import type { SalvagedReplica, SalvageMarker, SalvageStore } from '../salvage/salvage-documents.ts';
-import { missingData } from './read-backup.ts';
-import type { StoredCluster, StoredShard } from './read-backup.ts';
+import { readBackup } from './read-backup.ts';
 import type { RestoreContext } from './restore-context.ts';
 
 const advice = 'run shortlink cluster salvage again';
+
+/** Reads a cluster's last state in `context.from`. @throws RestoreError, ObjectStoreError */
+export async function readLatest(context: RestoreContext, clusterId: ClusterId): Promise<StoredCluster> {
+  return withSalvaged(context, await readBackup(context, clusterId));
+}
 
 /**
  * Replaces each shard of `backup` with a surviving node's copy, if that copy is newer. Missing or corrupt survivor data
  * is treated like a lost manifest, because restoring without that data may lose acknowledged writes.
  * @throws ObjectStoreError
  */
-export async function withSalvaged(context: RestoreContext, backup: StoredCluster): Promise<StoredCluster> {
+async function withSalvaged(context: RestoreContext, backup: StoredCluster): Promise<StoredCluster> {
   const store = { ...context.from, yieldThread: context.yieldThread, clusterId: backup.map.clusterId };
   const mark = await getSalvageDocument(store, 'salvage', markerName(store.clusterId));
   if (mark === undefined) return backup;

@@ -5,13 +5,13 @@ import { newestLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { supersededName } from '../../../core/backup/backup-names.ts';
+import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
 import { chunkPrefix } from '../../../core/lifecycle/chunk-names.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
 import { readBackup } from './read-backup.ts';
-import { RestoreError } from './restore-context.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 import type { RestoredInMemory } from './testing/restore-in-memory.ts';
 

@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+// Restores a cluster from its object store or a backup onto empty volumes. A restore observes the stores once
+// (`read-inventory.ts`), decides from that inventory (`core/backup/restore/plan-restore.ts`), and then acts in the numbered
+// stages of `restoreCluster`. A dry run ends before the first write.
 import { assert, defined } from '@shortlink/common/assert.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
 import { clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
+import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
+import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
+import type { StoredCluster, StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { withRestoredCaches } from '../../../core/cluster/apply-caches.ts';
 import { levelOf, mapVersionAt } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
@@ -14,21 +20,18 @@ import { timeOffsetMs } from '../../../core/cluster/retention-hold.ts';
 import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { copyChunks } from './copy-chunks.ts';
-import { countRestores } from './count-restores.ts';
+import { countRestores, laterRevision } from './count-restores.ts';
 import { NewVolumes } from './new-volumes.ts';
 import { NewerStates } from './newer-states.ts';
-import { openSource } from './open-source.ts';
-import { planRestore } from './plan-restore.ts';
-import type { SourceOptions } from './plan-restore.ts';
-import type { StoredCluster, StoredShard } from './read-backup.ts';
-import { assertDiscardable, findReplaced, markReplaced, stoppedAmong } from './replaced-clusters.ts';
-import { RestoreError } from './restore-context.ts';
+import { openSource, reopenSource } from './open-source.ts';
+import { readInventory } from './read-inventory.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { restoreShard, timeOf } from './restore-shard.ts';
-import type { RestoredShard } from './restore-shard.ts';
+import type { RestoredShard, ShardTarget } from './restore-shard.ts';
 import { assertBackupChoice, summarize } from './restore-summary.ts';
 import type { RestoreSummary } from './restore-summary.ts';
 import { stageShards } from './stage-shards.ts';
+import { claimCopy, markReplaced, stoppedAmong, supersedeSource } from './supersede.ts';
 import { findWithdrawals } from './withdrawals.ts';
 
 export interface RestoreOptions extends SourceOptions {
@@ -66,55 +69,99 @@ export interface RestoreReport extends RestoreSummary {
   readonly shards: readonly ShardReport[];
 }
 
+/** Returns what `restoreCluster` would restore, and writes nothing. @throws RestoreError, ObjectStoreError */
+export async function previewRestore(context: RestoreContext, options: SourceOptions): Promise<RestoreSummary> {
+  const source = await openSource(context, { ...options, isDryRun: true });
+  await assertBackupChoice(source, options);
+  const withdrawals = await findWithdrawals(source, options, undefined, await new NewerStates(options).read(source));
+  const superseded = source.plan.replaced.map(({ clusterId }) => clusterId);
+  return { ...(await summarize(source, withdrawals, undefined)), superseded };
+}
+
 /**
- * Restores a cluster from its object store or a backup onto empty volumes.
- *
- * The restore selects the source, copies or adopts the chunks, writes each shard's checkpoint rows to the new replicas,
- * withdraws what a newer state has withdrawn, and publishes the new cluster map. The nodes then start as members of the
- * new cluster. The only objects written under the old cluster's prefix are the liveness probe and the `superseded-by`
- * marker. With `options.copy`, neither is.
+ * Writes the volumes of a new cluster, whose nodes then start as its members. The only objects written under the old
+ * cluster's prefix are the liveness probe and the `superseded-by` marker. With `options.copy`, neither is.
  * @throws RestoreError, ObjectStoreError. The restore can then be retried with new volumes.
  */
 export async function restoreCluster(given: RestoreContext, options: RestoreOptions): Promise<RestoreReport> {
+  const { copy = false, adopt, skipDamaged } = options;
   const isLatest = options.atMs === undefined && options.backup === undefined;
-  assert(!options.adopt || (isLatest && options.copy !== true), 'only the latest chunks of a lost cluster are adopted');
-  const plan = await planRestore(given, options);
-  const { context } = plan;
-  await assertDiscardable(context, plan.stored.map, options);
-  await assertBackupChoice(plan, options);
-  // The newer states are verified before the old cluster is superseded, and found again once it can add nothing to them.
+  assert(!adopt || (isLatest && !copy), 'only the latest chunks of a lost cluster are adopted');
+
+  // 1. Plan, and verify the source and the newer states. A failure up to here leaves the old cluster usable.
+  const planned = await openSource(given, options);
+  await assertBackupChoice(planned, options);
   const newerStates = new NewerStates(options);
-  const verified = await newerStates.read(plan);
-  const { backup, clusterId, usedRevision, restoresInBackups } = await openSource(plan, options);
-  const newer = options.copy === true ? verified : await newerStates.read({ ...plan, stored: backup });
-  const from = backup.map.clusterId;
-  const replaced = await findReplaced(context, backup.map, options);
+  const verified = await newerStates.read(planned);
+
+  // 2. Supersede the source, and read it and the newer states again, now that it can add nothing to them.
+  const { clusterId, inventory } = copy
+    ? { clusterId: await claimCopy(planned), inventory: planned.inventory }
+    : await supersedeSource(planned, options, async () => readInventory(given, options, planned.inventory));
+  const final = copy ? planned : await reopenSource(planned, inventory, options);
+  const newer = copy ? verified : await newerStates.read(final);
+  const { context, stored } = final;
+  const replaced = final.plan.replaced.map((cluster) => cluster.clusterId);
   const stopped = await stoppedAmong(context, replaced);
-  const copyTo = options.adopt ? undefined : clusterId;
-  const damaged = await copyChunks(context, backup, { copyTo, skipDamaged: options.skipDamaged });
-  const copied = { ...plan, stored: backup, damaged };
-  const withdrawals = await findWithdrawals(copied, options, copyTo, newer);
-  const summary = await summarize(copied, withdrawals, copyTo);
-  const { rebuilt, revision, problems } = await countRestores(context, backup.map, clusterId, restoresInBackups);
-  const policy = { ...options.policy, rebuilt: options.copy === true ? { ...rebuilt, isCopy: true } : rebuilt };
-  const target = {
+
+  // 3. Copy the chunks to the new cluster's prefix, or verify them in place.
+  const copyTo = adopt ? undefined : clusterId;
+  const source = { ...final, damaged: await copyChunks(context, stored, { copyTo, skipDamaged }) };
+
+  // 4. Compare with the newer states.
+  const withdrawals = await findWithdrawals(source, options, copyTo, newer);
+  const summary = await summarize(source, withdrawals, copyTo);
+
+  // 5. Write each shard's rows to the new volumes, followed by what stays withdrawn.
+  const { rebuilt, revision, problems } = await countRestores(source, clusterId);
+  const { volumes, map, shards } = await writeVolumes(context, { ...stored, map: withdrawals.map }, options, {
+    clusterId,
+    policy: { ...options.policy, rebuilt: copy ? { ...rebuilt, isCopy: true } : rebuilt },
     copyTo,
-    damaged,
-    usedRevision: Math.max(usedRevision, revision),
-    offsetMs: timeOffsetMs(backup.map),
+    damaged: source.damaged,
+    usedRevision: Math.max(revision, await laterRevision(source, options)),
+    offsetMs: timeOffsetMs(stored.map),
     changesOf: withdrawals.changesOf,
+  });
+
+  // 6. Publish the new cluster. The other clusters that it replaces are marked last, so that a failure leaves them usable.
+  await publishMap(context, map);
+  const superseded = await markReplaced(context, stopped, clusterId);
+  volumes.join(clusterId, map);
+  const left = replaced.filter((id) => !superseded.includes(id)).map(notSupersededText);
+  return {
+    ...summary,
+    clusterId,
+    adopted: adopt,
+    superseded,
+    shards,
+    problems: [...summary.problems, ...problems, ...left],
   };
-  const { shardReplicas } = { ...backup.map.policy, ...policy };
+}
+
+interface NewCluster extends Omit<ShardTarget, 'info'> {
+  readonly clusterId: ClusterId;
+  /** Settings that override those of the old cluster. */
+  readonly policy: Partial<ClusterPolicy>;
+}
+
+async function writeVolumes(
+  context: RestoreContext,
+  stored: StoredCluster,
+  options: RestoreOptions,
+  target: NewCluster,
+): Promise<{ readonly volumes: NewVolumes; readonly map: ClusterMap; readonly shards: readonly ShardReport[] }> {
+  const { shardReplicas } = { ...stored.map.policy, ...target.policy };
   const haveSameRows = options.nodes.length > 1 && options.nodes.length <= shardReplicas;
   const staged = haveSameRows
-    ? await options.prefillVolumes?.(async (store) => stageShards(context, store, backup.shards, target))
+    ? await options.prefillVolumes?.(async (store) => stageShards(context, store, stored.shards, target))
     : undefined;
   const volumes = new NewVolumes(await options.openVolumes(), options.nodes, context.random);
-  const state = newState({ ...backup, map: withdrawals.map }, { clusterId, from, nodes: volumes.nodes, policy });
+  const state = newState(stored, { ...target, from: stored.map.clusterId, nodes: volumes.nodes });
   const map = defined(state.map, 'map of a new cluster');
   const shards: ShardReport[] = [];
-  for (const shard of backup.shards) {
-    context.onProgress('shards written', shards.length, backup.shards.length);
+  for (const shard of stored.shards) {
+    context.onProgress('shards written', shards.length, stored.shards.length);
     const info = defined(
       map.shards.find(({ id }) => id === shard.info.id),
       `shard ${shard.info.id} of the new cluster`,
@@ -122,16 +169,11 @@ export async function restoreCluster(given: RestoreContext, options: RestoreOpti
     const ready = staged?.get(info.id);
     if (ready !== undefined)
       volumes.bootstrapShard(info.id, volumes.copiesOf(info.id, info.replicas, ready.slot), ready.state);
-    shards.push(reportOf(shard, damaged, ready ?? (await restoreShard(context, volumes, shard, { ...target, info }))));
+    const restored = ready ?? (await restoreShard(context, volumes, shard, { ...target, info }));
+    shards.push(reportOf(shard, target.damaged, restored));
   }
   volumes.bootstrapMeta(map.meta, state);
-  await publishMap(context, map);
-  // These clusters are marked last, so that they stay usable if the restore fails.
-  const superseded = await markReplaced(context, stopped, clusterId);
-  volumes.join(clusterId, map);
-  const left = replaced.filter((id) => !superseded.includes(id)).map(notSupersededText);
-  const notes = [...summary.problems, ...problems, ...left];
-  return { ...summary, clusterId, adopted: options.adopt, superseded, shards, problems: notes };
+  return { volumes, map, shards };
 }
 
 /** @throws RestoreError, ObjectStoreError */

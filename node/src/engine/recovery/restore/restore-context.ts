@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Clock } from '@shortlink/common/clock.ts';
+import type { Random } from '@shortlink/common/random.ts';
 import type { ChunkCopies } from '../../../ports/chunk-peers.ts';
-import type { Clock } from '../../../ports/clock.ts';
-import type { Random } from '../../../ports/random.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import type { SourceStore } from './intact-copies.ts';
 
@@ -27,39 +27,3 @@ export interface RestoreContext {
   /** Reports progress. `what` describes the unit being counted. */
   readonly onProgress: (what: string, done: number, total: number) => void;
 }
-
-/** The names under which the user knows the settings of a restore, unless a front end has others. */
-export const flagNames = {
-  cluster: '--cluster',
-  from: '--from',
-  at: '--at',
-  backup: '--backup',
-  copy: '--copy',
-  adopt: '--adopt',
-  again: '--again',
-  discard: '--discard',
-  takeOver: '--take-over',
-  skipDamaged: '--skip-damaged',
-  exact: '--exact',
-};
-
-export type SettingNames = Readonly<typeof flagNames>;
-
-/** A text that names settings of a restore. */
-export type Explanation = (names: SettingNames) => string;
-
-/** The cluster cannot be restored as requested. The message explains why and what to do. */
-export class RestoreError extends Error {
-  override readonly name = 'RestoreError';
-  /** Returns the message with a front end's names for the settings. */
-  readonly explain: Explanation;
-
-  constructor(message: string | Explanation, options?: ErrorOptions) {
-    const explain = typeof message === 'string' ? () => message : message;
-    super(explain(flagNames), options);
-    this.explain = explain;
-  }
-}
-
-/** The restore would supersede a cluster that is running. */
-export class SourceRunningError extends RestoreError {}

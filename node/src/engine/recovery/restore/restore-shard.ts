@@ -4,6 +4,7 @@ import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ClusterId, Revision } from '@shortlink/common/ids.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import type { StoredChunk } from '../../../core/backup/manifests.ts';
+import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { hasTimeIndex } from '../../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../../core/cluster/cluster-map.ts';
@@ -18,7 +19,6 @@ import { reshardingLevel } from '../../../core/stored-levels.ts';
 import { hotRows, placedChange, placedRows } from './hot-rows.ts';
 import type { ChangedRow } from './hot-rows.ts';
 import type { NewCopy, NewVolumes } from './new-volumes.ts';
-import type { StoredShard } from './read-backup.ts';
 import type { RestoreContext } from './restore-context.ts';
 
 /**

@@ -1,24 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes what a plan restores and what it loses, for both the report of a restore and a dry run.
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
-import { isSuperseded } from './choose-source.ts';
+import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
+import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
 import { countLinks } from './count-links.ts';
 import type { LinkCount } from './count-links.ts';
 import { madeBackups, pausedWebhooks, wasOpen } from './inherited-settings.ts';
 import { replacementsIn } from './intact-copies.ts';
 import type { Replacement } from './intact-copies.ts';
 import type { LostHost } from './lost-hosts.ts';
-import { NewerStates, unlessUnreadable } from './newer-states.ts';
+import { unlessUnreadable } from './newer-states.ts';
+import type { OpenSource } from './open-source.ts';
 import { findOtherClusters } from './other-clusters.ts';
 import type { OtherCluster } from './other-clusters.ts';
-import { planRestore } from './plan-restore.ts';
-import type { RestorePlan, SourceOptions } from './plan-restore.ts';
 import { newerCheckpointAtMs } from './read-backup.ts';
-import { findReplaced } from './replaced-clusters.ts';
-import type { RestoreContext } from './restore-context.ts';
-import { RestoreError } from './restore-context.ts';
 import { rowsOfState } from './state-rows.ts';
-import { findWithdrawals } from './withdrawals.ts';
 import type { Withdrawals, Withdrawn } from './withdrawals.ts';
 
 /** What the user has to set up again. A list is undefined if it could not be determined. */
@@ -56,19 +52,13 @@ export interface RestoreSummary extends LinkCount {
   readonly problems: readonly string[];
 }
 
-/** Writes nothing. @throws RestoreError, ObjectStoreError */
-export async function previewRestore(context: RestoreContext, options: SourceOptions): Promise<RestoreSummary> {
-  const plan = await planRestore(context, { ...options, isDryRun: true });
-  await assertBackupChoice(plan, options);
-  const superseded = await findReplaced(plan.context, plan.stored.map, options);
-  const withdrawals = await findWithdrawals(plan, options, undefined, await new NewerStates(options).read(plan));
-  return { ...(await summarize(plan, withdrawals, undefined)), superseded };
-}
-
 /** @throws RestoreError if the restore would end the backups of a cluster, without the user's decision. */
-export async function assertBackupChoice(plan: RestorePlan, { missingBackupFlag: flag }: SourceOptions): Promise<void> {
+export async function assertBackupChoice(
+  source: OpenSource,
+  { missingBackupFlag: flag }: SourceOptions,
+): Promise<void> {
   if (flag === undefined) return;
-  const { context, stored, named, damaged } = plan;
+  const { context, stored, named, damaged } = source;
   const { clusterId } = stored.map;
   const rows = rowsOfState(context, stored.shards, { copyTo: undefined, damaged });
   if (named === undefined && (await unlessUnreadable(async () => madeBackups(rows, clusterId))) !== true) return;
@@ -80,11 +70,12 @@ export async function assertBackupChoice(plan: RestorePlan, { missingBackupFlag:
 
 /** `copyTo` is the cluster to which the chunks have been copied, if any. */
 export async function summarize(
-  plan: RestorePlan,
+  source: OpenSource,
   { withdrawn, hosts, removedLinks }: Withdrawals,
   copyTo: ClusterId | undefined,
 ): Promise<Omit<RestoreSummary, 'superseded'>> {
-  const { context, stored, named, damaged, notes } = plan;
+  const { context, inventory, stored, named, damaged } = source;
+  const { notes } = source.plan;
   const problems = [...stored.problems, ...notes];
   const isImported = stored.map.nodes.length === 0;
   const replaced = replacementsIn(context.from);
@@ -92,16 +83,15 @@ export async function summarize(
   const rows = rowsOfState(context, stored.shards, { copyTo, damaged });
   // A plan that has chosen the backup has already found the later checkpoints unusable.
   const newerAtMs = named === undefined || notes.length > 0 ? undefined : await newerCheckpointAtMs(context, stored);
-  const isSourceSuperseded =
-    newerAtMs !== undefined && (await unlessUnreadable(async () => isSuperseded(context.to, stored.map.clusterId)));
+  const isSourceSuperseded = newerAtMs !== undefined && inventory.target.markers.has(stored.map.clusterId);
   return {
     from: stored.map.clusterId,
     imported: isImported || undefined,
     backup: named?.name,
     backupAtMs: named?.startedAtMs,
     newerCheckpointAtMs: newerAtMs,
-    isSourceSuperseded: isSourceSuperseded === false ? undefined : true,
-    otherClusters: await findOtherClusters(plan),
+    isSourceSuperseded: isSourceSuperseded || undefined,
+    otherClusters: await findOtherClusters(source),
     ...linkCount,
     links: linkCount.links - removedLinks,
     undone: { hosts, pausedWebhooks: await unlessUnreadable(async () => pausedWebhooks(rows)) },

@@ -3,10 +3,10 @@
 // of a restore, and in a small cluster all nodes have the same rows.
 import { defined } from '@shortlink/common/assert.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
+import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import type { ShardState } from '../../../core/statemachine/state/shard-state.ts';
 import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { newSlot } from './new-volumes.ts';
-import type { StoredShard } from './read-backup.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { restoreShard } from './restore-shard.ts';
 import type { RestoredShard, ShardSink, ShardTarget } from './restore-shard.ts';

@@ -3,13 +3,13 @@
 // All functions throw ChunkCorruptError, ObjectMissingError and ObjectStoreError.
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, concatBytes, emptyBytes, fromUtf8, prefixEnd } from '@shortlink/common/bytes.ts';
+import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
 import type { ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
-import type { StoredShard } from './read-backup.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { newestRows, sourcesOf } from './stored-rows.ts';
 import type { Source, Target } from './stored-rows.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the rows of a shard from its chunks and its checkpoint, without a database.
 import { holdsHotRows } from '../../../core/backup/checkpoint-plan.ts';
+import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
 import { mergeRows } from '../../../core/chunk/rows/merge-rows.ts';
 import type { SortedRows } from '../../../core/chunk/rows/merge-rows.ts';
@@ -8,7 +9,6 @@ import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { openReader } from './hot-rows.ts';
 import type { SourceStore } from './intact-copies.ts';
-import type { StoredShard } from './read-backup.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { movedChunk } from './restore-shard.ts';
 import type { ShardTarget } from './restore-shard.ts';

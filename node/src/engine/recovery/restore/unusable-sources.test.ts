@@ -2,14 +2,16 @@
 // @module-tag integration
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { expect, test, vi } from 'vitest';
+import { FakeDisk, FakePlatter } from '../../../../sim/disk/disk.ts';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { checkpointPrefix, clusterManifestPrefix, shardManifestPrefix } from '../../../core/backup/backup-names.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { namesIn } from '../backup/testing/keys.ts';
 import { pausedCluster } from '../backup/testing/paused-cluster.ts';
 import { countRestores } from './count-restores.ts';
+import { readNamedBackup } from './open-source.ts';
 import { newerCheckpointAtMs, readBackup } from './read-backup.ts';
-import { readNamedBackup } from './read-named-backup.ts';
+import { readInventory } from './read-inventory.ts';
 import { isSalvageComplete } from './read-salvage.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
@@ -62,10 +64,11 @@ test('a copy can be repeated until its nodes have uploaded something', async () 
 
 test('only one of two concurrent restores succeeds', async () => {
   const { context } = await start();
-  const results = await Promise.allSettled([1, 2].map(async () => restoreInMemory(context, 1, { takeOver })));
-  expect(results.flatMap((one) => (one.status === 'rejected' ? String(one.reason) : []))).toEqual([
-    expect.stringContaining('another rebuild has created'),
-  ]);
+  const openVolumes = async () => {
+    await restoreInMemory(context, 1, { takeOver });
+    return [new FakeDisk(new FakePlatter())];
+  };
+  await expect(restoreInMemory(context, 1, { takeOver, openVolumes })).rejects.toThrow('another rebuild has created');
 });
 
 test('a restore stops if the marker of another has vanished', async () => {
@@ -78,9 +81,9 @@ test('neither a bug nor an outage is treated as an unreadable cluster', async ()
   const { context, clusterId } = await start();
   const stored = await readBackup(context, clusterId);
   vi.spyOn(context.from.objects, 'list').mockRejectedValueOnce(new ObjectStoreError('timeout', 'an outage'));
-  await expect(countRestores(context, stored.map, 'new')).rejects.toThrow('an outage');
+  await expect(readInventory(context, { cluster: clusterId })).rejects.toThrow('an outage');
   vi.spyOn(context.from.objects, 'get').mockRejectedValue(new TypeError('a bug'));
-  await expect(countRestores(context, stored.map, 'new')).rejects.toThrow('a bug');
+  await expect(readInventory(context, { cluster: clusterId })).rejects.toThrow('a bug');
   await expect(newerCheckpointAtMs(context, stored)).rejects.toThrow('a bug');
 });
 
@@ -90,8 +93,11 @@ test('a salvage that has not started is not complete', async () => {
 });
 
 test('the restores of an unrelated cluster in the same store are not counted', async () => {
-  const { context, role } = await start();
+  const { context, clusterId } = await start();
   await restoreInMemory(context, 1, { takeOver });
-  const { rebuilt } = await countRestores(context, { ...role.map, clusterId: 'unrelated' }, 'new', 0);
+  const state = await readBackup(context, clusterId);
+  const stored = { ...state, map: { ...state.map, clusterId: 'unrelated' } };
+  const inventory = await readInventory(context, { cluster: undefined });
+  const { rebuilt } = await countRestores({ context, inventory, stored }, 'new');
   expect(rebuilt).toEqual({ origin: 'unrelated', count: 1 });
 });

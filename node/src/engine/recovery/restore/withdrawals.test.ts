@@ -21,8 +21,8 @@ import type { ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
 import { linearizable, ReshardingCluster, splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
 import { during } from '../../testing/large-messages.ts';
 import { namesIn } from '../backup/testing/keys.ts';
+import { previewRestore } from './restore-cluster.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
-import { previewRestore } from './restore-summary.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 const dayMs = 86_400_000;

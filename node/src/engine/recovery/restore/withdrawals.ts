@@ -5,14 +5,15 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { minimumLevel } from '@shortlink/common/levels.ts';
+import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
+import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { levelOf, shardOf } from '../../../core/cluster/cluster-map.ts';
 import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { lostHosts, withLostHosts } from './lost-hosts.ts';
 import type { LostHost } from './lost-hosts.ts';
 import { comparing } from './newer-states.ts';
 import type { NewerState } from './newer-states.ts';
-import type { RestorePlan, SourceOptions } from './plan-restore.ts';
-import type { StoredShard } from './read-backup.ts';
+import type { OpenSource } from './open-source.ts';
 import { timeOf } from './restore-shard.ts';
 import type { ShardTarget } from './restore-shard.ts';
 import type { Change, WithdrawalKind } from './row-changes.ts';
@@ -47,7 +48,7 @@ const listedMax = 200;
 
 /** `copyTo` is the cluster to which the chunks have been copied, if any. @throws RestoreError */
 export async function findWithdrawals(
-  { context, stored, damaged }: RestorePlan,
+  { context, stored, damaged }: OpenSource,
   options: SourceOptions,
   copyTo: ClusterId | undefined,
   states: readonly NewerState[],

@@ -8,7 +8,7 @@ import type { ObjectFaults } from '../../../../../sim/object-store/object-faults
 import { detectionMs } from '../../../../core/backup/backup-evidence.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { ObjectStore } from '../../../../ports/object-store.ts';
-import { latestBackupName } from '../../restore/latest-backup.ts';
+import { latestBackupName } from '../../restore/testing/latest-backup.ts';
 import { addChunk, startBackupCluster } from '../testing/backup-cluster.ts';
 import { firstNameIn, keysOf, namesIn, restoreInto } from '../testing/keys.ts';
 

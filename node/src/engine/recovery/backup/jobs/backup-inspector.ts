@@ -15,17 +15,19 @@
 // minute 10. Two more limits only bound waiting: `stateReadTimeoutMs` within an inspection, and a request's `waitMs`.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
 import { detectionMs, detectionMsFor, divergenceOf } from '../../../../core/backup/backup-evidence.ts';
 import type { InspectedState, Inspection } from '../../../../core/backup/backup-evidence.ts';
 import { headsOf, rebuiltOf } from '../../../../core/backup/backup-heads.ts';
 import { lastAttempt, pendingJobs } from '../../../../core/backup/backup-state.ts';
-import type { BackupState, BackupSummary } from '../../../../core/backup/backup-state.ts';
+import type { BackupState, BackupSummary, DamagedObject } from '../../../../core/backup/backup-state.ts';
+import { obscuringDamage } from '../../../../core/backup/restore/choose-backup.ts';
+import { latestCandidates } from '../../../../core/backup/restore/inventory.ts';
+import type { Catalog } from '../../../../core/backup/restore/inventory.ts';
 import { readWithin } from '../../../../ports/deadline.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
 import type { BackupStore } from '../../../cold/object-store/documents.ts';
-import { findLatest } from '../../restore/latest-backup.ts';
-import { readCatalog } from '../catalog.ts';
-import type { Catalog } from '../catalog.ts';
+import { readBackupManifest, readCatalog } from '../catalog.ts';
 import type { BackupPorts } from './backup-ports.ts';
 import { failedInspection, inspectBackup } from './inspect-backup.ts';
 import { inspectLatest, withSharingWarning } from './inspect-latest.ts';
@@ -132,7 +134,7 @@ export class BackupInspector {
     const { origin } = rebuiltOf(defined(shards.map(), 'the cluster map'));
     const heads = headsOf(catalog.backups.filter(({ rebuilt }) => rebuilt.origin === origin));
     // A damaged manifest also stops a restore that names this cluster.
-    const { damaged } = await findLatest(store, catalog, ({ clusterId }) => clusterId === state.clusterId);
+    const damaged = await damageBeforeLatest(store, catalog, state.clusterId);
     const inspect = (current: BackupState): Inspection =>
       withSharingWarning(inspectLatest({ heads, damaged }, current, policy), catalog.backups, current, policy);
     const inspection = inspect(state);
@@ -154,6 +156,18 @@ export class BackupInspector {
     }
     this.#running = undefined;
   }
+}
+
+/** Returns a backup whose manifest is unreadable, and which may be newer than the cluster's only candidate for `latest`. */
+async function damageBeforeLatest(
+  store: BackupStore,
+  catalog: Catalog,
+  cluster: ClusterId | undefined,
+): Promise<DamagedObject | undefined> {
+  const [head, ...others] = latestCandidates(catalog, cluster);
+  if (head === undefined || others.length > 0 || catalog.damaged.length === 0) return undefined;
+  const manifest = await readBackupManifest(store, head.name);
+  return obscuringDamage(catalog, manifest instanceof Error ? undefined : manifest);
 }
 
 /** Returns a key that changes with each backup, verification and deletion, and when a history is kept. */

@@ -11,8 +11,8 @@ import type { ClusterMap } from '../../../../core/cluster/cluster-map.ts';
 import type {
   BackupList,
   BackupRequest,
-  BackupStatus,
   Backups,
+  BackupStatus,
   KeepRequest,
   KeptHistory,
 } from '../../../../ports/backups.ts';

@@ -5,8 +5,14 @@ import { headsOf, isInHistory } from '../../../../core/backup/backup-heads.ts';
 import type { BackupEntry } from '../../../../core/backup/backup-heads.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { pendingJobs } from '../../../../core/backup/backup-state.ts';
-import type { BackupState } from '../../../../core/backup/backup-state.ts';
-import type { Latest } from '../../restore/latest-backup.ts';
+import type { BackupState, DamagedObject } from '../../../../core/backup/backup-state.ts';
+
+interface Latest {
+  /** The candidates, newest first. */
+  readonly heads: readonly BackupEntry[];
+  /** A backup whose manifest is unreadable, and which may be newer than the only candidate. */
+  readonly damaged?: DamagedObject | undefined;
+}
 
 export function inspectLatest({ heads, damaged }: Latest, state: BackupState, policy: BackupPolicy): Inspection {
   const own = heads.find((head) => isOwn(head, state));

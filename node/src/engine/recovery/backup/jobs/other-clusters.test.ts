@@ -10,7 +10,7 @@ import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
 import { documentVersion } from '../../../../core/backup/manifests.ts';
 import { putDocument } from '../../../cold/object-store/documents.ts';
 import { during } from '../../../testing/large-messages.ts';
-import { latestBackupName } from '../../restore/latest-backup.ts';
+import { latestBackupName } from '../../restore/testing/latest-backup.ts';
 import { restoreContext } from '../../restore/testing/restore-in-memory.ts';
 import { readBackupManifest } from '../catalog.ts';
 import { startBackupCluster } from '../testing/backup-cluster.ts';

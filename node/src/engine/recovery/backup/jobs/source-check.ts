@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { defined } from '@shortlink/common/assert.ts';
+import { assert, defined } from '@shortlink/common/assert.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { detectionMs } from '../../../../core/backup/backup-evidence.ts';
+import { chooseSource } from '../../../../core/backup/restore/choose-source.ts';
+import { RestoreError } from '../../../../core/backup/restore/restore-error.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
-import { chooseCluster } from '../../restore/choose-source.ts';
-import { RestoreError } from '../../restore/restore-context.ts';
+import { readListing } from '../../restore/read-inventory.ts';
 
 /** The check lists the whole object store, and the operator and the console poll the status. */
 const reuseMs = { success: detectionMs, failure: 60_000 };
@@ -39,7 +40,14 @@ export class SourceCheck {
     const advice = `a restore from the object store needs --cluster ${clusterId}`;
     try {
       // Among several current clusters, a restore may take the one with the last checkpoint, which any write can change.
-      const chosen = await chooseCluster(this.#context, undefined);
+      // The backups are therefore left out.
+      const source = await readListing(this.#context, 'source');
+      const chosen = chooseSource(
+        { source, target: source, backups: undefined, backupsUrl: undefined },
+        { cluster: undefined },
+      );
+      if (chosen instanceof Error) throw chosen;
+      assert('clusterId' in chosen, 'an inventory without backups leads to a cluster');
       this.#warning =
         chosen.clusterId === clusterId ? undefined : `${advice}, because it would choose cluster ${chosen.clusterId}`;
     } catch (error) {

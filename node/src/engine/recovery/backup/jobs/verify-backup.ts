@@ -10,7 +10,7 @@ import { damagedListedMax } from '../../../../core/backup/backup-state.ts';
 import type { BackupState, DamagedObject } from '../../../../core/backup/backup-state.ts';
 import type { ChunkObject } from '../../../../core/lifecycle/types.ts';
 import { firstGeneration } from '../../../../core/statemachine/rows/keys.ts';
-import { ObjectMissingError, isDamage } from '../../../cold/object-store/object-source.ts';
+import { isDamage, ObjectMissingError } from '../../../cold/object-store/object-source.ts';
 import { hotRows, placedRows } from '../../restore/hot-rows.ts';
 import { readBackupManifest } from '../catalog.ts';
 import { damageOf, damageOfBytes } from '../damage.ts';

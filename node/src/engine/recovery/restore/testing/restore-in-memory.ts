@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Timers } from '@shortlink/common/clock.ts';
 import { FakeDisk, FakePlatter } from '../../../../../sim/disk/disk.ts';
 import type { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
 import { SimObjectStore } from '../../../../../sim/object-store/sim-object-store.ts';
 import { SimRandom } from '../../../../../sim/world/sim-random.ts';
 import { zlibChunkCodec } from '../../../../adapters/system/zlib-chunk-codec.ts';
-import type { Timers } from '../../../../ports/clock.ts';
 import { restoreCluster } from '../restore-cluster.ts';
 import type { RestoreOptions, RestoreReport } from '../restore-cluster.ts';
 import type { RestoreContext } from '../restore-context.ts';

@@ -3,9 +3,9 @@
 // (docs/spec/click-index.md). The first report over many links creates it. Each report first brings it up to date, and
 // then reads it; reports run one at a time. If the index cannot serve a report exactly and promptly, it declines, and
 // the caller reads the rows. An update continues after its report has stopped waiting.
+import type { CancelTimer, Timers } from '@shortlink/common/clock.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClickStorage } from '../../../../ports/click-store.ts';
-import type { CancelTimer, Timers } from '../../../../ports/clock.ts';
 import { readWithin, remainingMs } from '../../../../ports/deadline.ts';
 import type { CallOptions } from '../../../../ports/shards.ts';
 import type { MetricsSink } from '../../../../telemetry/sink.ts';

@@ -4,12 +4,12 @@
 // those rows account for the growth of the head's totals, no earlier row has changed. If not, all rows are read again.
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
+import type { Clock } from '@shortlink/common/clock.ts';
 import { seriesEndMs } from '@shortlink/common/data/series.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { decodeClickRow } from '../../../../core/links/clicks/rows/click-cells.ts';
 import { dayOfClickRow } from '../../../../core/links/clicks/rows/click-records.ts';
 import type { RecordEntry } from '../../../../core/statemachine/reads/base/reads.ts';
-import type { Clock } from '../../../../ports/clock.ts';
 import { dayMs, kindCounts } from '../../click-storage/click-series.ts';
 import type { Days } from '../../click-storage/click-series.ts';
 import type { ClickHead, KeyRange, StoredClicks } from '../../click-storage/stored-clicks.ts';

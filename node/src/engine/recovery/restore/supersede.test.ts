@@ -14,9 +14,9 @@ import { putDocument } from '../../cold/object-store/documents.ts';
 import { lastSuccessor } from '../../cold/object-store/supersession.ts';
 import { announceLiveness } from './liveness.ts';
 import { readMap } from './read-backup.ts';
+import { previewRestore } from './restore-cluster.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
 import type { RestoreContext } from './restore-context.ts';
-import { previewRestore } from './restore-summary.ts';
 import { backedUpCluster } from './testing/backed-up-cluster.ts';
 import type { BackedUpCluster } from './testing/backed-up-cluster.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
@@ -89,7 +89,7 @@ it('a failed restore supersedes nothing', async () => {
 it('supersedes an unrelated cluster only if its volume is replaced', async () => {
   const { contextOf, restore, first } = await restoredOnce();
   const { to } = contextOf();
-  const map = defined(await readMap({ ...contextOf(), from: to }, first), 'the map');
+  const map = defined(await readMap(to, first), 'the map');
   const clusterId = 'eeeeeeee-eeee-4eee-8eee-eeeeeeeeeeee';
   const unrelated = { ...map, clusterId, policy: { ...map.policy, rebuilt: undefined } };
   const manifest = { kind: 'cluster', version: documentVersion, clusterId, map: unrelated } as const;

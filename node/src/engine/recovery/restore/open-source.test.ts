@@ -4,6 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { beforeAll, expect, it, vi } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { backupManifestName } from '../../../core/backup/backup-names.ts';
+import { hasAllWrites, hasLaterWrites } from '../../../core/backup/restore/stored-state.ts';
 import type { Domain } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
@@ -11,13 +12,12 @@ import { create, engineAt, write } from '../../testing/engine-client.ts';
 import { during } from '../../testing/large-messages.ts';
 import { readBackupManifest } from '../backup/catalog.ts';
 import { firstNameIn, namesIn } from '../backup/testing/keys.ts';
-import { latestBackupName } from './latest-backup.ts';
-import { hasAllWrites, hasLaterWrites } from './other-backups.ts';
 import { readBackup, readMap } from './read-backup.ts';
+import { previewRestore } from './restore-cluster.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
 import type { RestoreContext } from './restore-context.ts';
-import { previewRestore } from './restore-summary.ts';
 import { backedUpCluster } from './testing/backed-up-cluster.ts';
+import { latestBackupName } from './testing/latest-backup.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 /** `earlier` is the object store with 12 links. The other two stores have 13. */
@@ -258,7 +258,7 @@ it('asks for the name of a backup, not for a cluster, if one cluster has two his
 it.each([undefined, 'first', 'second'])('retires the hosts of a shorter history with --backup %s', async (backup) => {
   const context = contextOf(copyOf(stores.objects), await withOtherHistory([{ name: 'b.test', aliases: [] }]));
   const { clusterId } = await restore(context, { backup, cluster: sourceId });
-  expect((await readMap(context, clusterId))?.retiredHosts).toEqual([{ host: 'b.test', domain: 'b.test' }]);
+  expect((await readMap(context.from, clusterId))?.retiredHosts).toEqual([{ host: 'b.test', domain: 'b.test' }]);
 });
 
 it.each([1, 8])('keeps the later hosts of a backup at level %i, without raising the level', async (level) => {
@@ -267,7 +267,7 @@ it.each([1, 8])('keeps the later hosts of a backup at level %i, without raising 
   const first = await readBackupManifest(store, 'first');
   if (first instanceof Error) throw first;
   await putDocument(store, backupManifestName('old'), { ...first, name: 'old', map: { ...first.map, level } });
-  const map = await readMap(context, (await restore(context, { backup: 'old' })).clusterId);
+  const map = await readMap(context.from, (await restore(context, { backup: 'old' })).clusterId);
   expect(map?.hostsToRetire).toEqual([{ host: 'b.test', domain: 'b.test' }]);
   expect(map?.retiredHosts).toBeUndefined();
   expect(map?.level).toBe(level === 1 ? undefined : level);

@@ -11,11 +11,11 @@ import { readCachedMap } from '../../storage/directory.ts';
 import { readBackupManifest } from '../backup/catalog.ts';
 import { firstNameIn, namesIn } from '../backup/testing/keys.ts';
 import { countLinks } from './count-links.ts';
-import { latestBackupName } from './latest-backup.ts';
 import { readBackup } from './read-backup.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
 import { backedUpCluster } from './testing/backed-up-cluster.ts';
 import type { BackedUpCluster } from './testing/backed-up-cluster.ts';
+import { latestBackupName } from './testing/latest-backup.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 let source: BackedUpCluster;
