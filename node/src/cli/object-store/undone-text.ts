@@ -45,7 +45,7 @@ function comparisonText(withdrawn: Withdrawn | undefined): string {
   if (withdrawn === undefined) return `The state is restored exactly, with its sessions. ${linkRollbackWarning}`;
   const { comparedUntilMs } = withdrawn;
   if (comparedUntilMs === undefined)
-    return `No complete newer state is available, so all sessions end. ${linkRollbackWarning}`;
+    return `The old cluster’s final state is not known, so all sessions end. ${linkRollbackWarning}`;
   return (
     `Access that was withdrawn until ${new Date(comparedUntilMs).toISOString()} stays withdrawn, while other edits ` +
     'and deletions are undone. If the old cluster accepted writes after that time, repeat the withdrawals among them.'

@@ -13,6 +13,8 @@ export interface Inventory {
   readonly source: Listing;
   /** The new cluster's object store. */
   readonly target: Listing;
+  /** Its URL, if it differs from the source. */
+  readonly targetUrl?: string | undefined;
   /** The backup store, or its failure. Undefined if there is none. */
   readonly backups: Backups | Error | undefined;
   readonly backupsUrl: string | undefined;

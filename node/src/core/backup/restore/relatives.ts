@@ -2,22 +2,21 @@
 // Decides how the other clusters and backups in an inventory relate to a restored state. States of different histories
 // cannot be ordered, so the last state of every history may be newer. A history that keep-history has discarded is ignored,
 // because no cluster verifies its objects. Dates play no part, because a wrong clock may have written them.
-import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../cluster/cluster-map.ts';
 import { isInHistory, rebuiltOf } from '../backup-heads.ts';
 import type { BackupEntry } from '../backup-heads.ts';
-import { comparePositions } from '../backup-order.ts';
 import type { BackupManifest } from '../manifests.ts';
 import {
   continues,
   descentOf,
+  findCluster,
   intactMap,
   isOfSameData,
   lastBackups,
   readableBackups,
   successorsOf,
 } from './inventory.ts';
-import type { Inventory, ListedCluster, Listing } from './inventory.ts';
+import type { Inventory, ListedCluster, Listing, Marker } from './inventory.ts';
 import type { SourceOptions } from './source-options.ts';
 import { hasLaterWrites, isBackup } from './stored-state.ts';
 import type { StoredCluster } from './stored-state.ts';
@@ -25,7 +24,6 @@ import type { StoredCluster } from './stored-state.ts';
 /** A cluster whose last state in an object store may be newer than the restored one. */
 export interface NewerCluster extends ListedCluster {
   readonly store: Listing['name'];
-  readonly ranBeside: boolean;
 }
 
 /** The last backup of a history. */
@@ -33,12 +31,13 @@ export interface NewerBackup {
   readonly manifest: BackupManifest;
   /** False if its cluster has several histories, so that revisions cannot show that another state continues it. */
   readonly isOnlyHistory: boolean;
-  readonly ranBeside: boolean;
 }
 
 export interface Relatives {
   readonly newerClusters: readonly NewerCluster[];
   readonly newerBackups: readonly NewerBackup[];
+  /** Whether a marker names a successor that may have run in a store which the restore cannot read. */
+  readonly hasUnseenSuccessor: boolean;
   /** The current clusters that the restore supersedes besides its source, so that the next restore finds only one. */
   readonly replaced: readonly ListedCluster[];
 }
@@ -50,6 +49,7 @@ export function relativesOf(inventory: Inventory, restored: Restored, options: S
   return {
     newerClusters: exact ? [] : newerClusters(inventory, restored, options),
     newerBackups: exact ? [] : newerBackups(inventory, restored),
+    hasUnseenSuccessor: hasUnseenSuccessor(inventory, restored),
     replaced: copy ? [] : replacedClusters(inventory.target, restored.map, options),
   };
 }
@@ -73,18 +73,25 @@ function newerClusters(inventory: Inventory, restored: Restored, { atMs }: Sourc
       const isDiscarded = successorsOf(markers, clusterId).includes(own);
       if (!hasUploads || !isRelated || isDiscarded || seen.has(clusterId)) continue;
       seen.add(clusterId);
-      found.push({ ...cluster, store: name, ranBeside: ranBeside(inventory, restored, clusterId) });
+      found.push({ ...cluster, store: name });
     }
   }
   return found;
 }
 
-function ranBeside(inventory: Inventory, { map }: Restored, clusterId: ClusterId): boolean {
-  const sorted = readableBackups(inventory)
-    .backups.filter((one) => isOfSameData(one, map))
-    .toSorted(comparePositions);
-  const lastOwn = sorted.findLastIndex((one) => one.clusterId === map.clusterId);
-  return clusterId !== map.clusterId && sorted.some((one, i) => one.clusterId === clusterId && i < lastOwn);
+/** A successor without a manifest in the store where it was to run is an unfinished restore, which never ran. */
+function hasUnseenSuccessor(inventory: Inventory, restored: Restored): boolean {
+  const own = restored.map.clusterId;
+  const stores = objectStoresOf(inventory, restored);
+  const isUnseen = ({ by, target = '' }: Marker): boolean =>
+    by === 'unknown' ||
+    (target !== '' && target !== inventory.targetUrl && stores.every((store) => findCluster(store, by) === undefined));
+  return stores.some(({ markers }) =>
+    [own, ...successorsOf(markers, own)].some((id) => {
+      const marker = markers.get(id);
+      return marker !== undefined && (marker instanceof Error || isUnseen(marker));
+    }),
+  );
 }
 
 function newerBackups(inventory: Inventory, restored: Restored): readonly NewerBackup[] {
@@ -101,7 +108,7 @@ function newerBackups(inventory: Inventory, restored: Restored): readonly NewerB
     const isOnlyHistory = heads.every((other) => other === head || other.clusterId !== head.clusterId);
     const isContinued = !isBackup(restored) && head.clusterId === map.clusterId && !hasLaterWrites(manifest, restored);
     if (isOnlyHistory && isContinued) return [];
-    return { manifest, isOnlyHistory, ranBeside: !isOnlyHistory || ranBeside(inventory, restored, head.clusterId) };
+    return { manifest, isOnlyHistory };
   });
 }
 

@@ -3,7 +3,8 @@
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
-import type { NewerCluster } from '../../../core/backup/restore/relatives.ts';
+import type { BackupManifest } from '../../../core/backup/manifests.ts';
+import type { NewerBackup, NewerCluster } from '../../../core/backup/restore/relatives.ts';
 import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
 import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
 import { hasLaterWrites, missingData, shardsOfBackup } from '../../../core/backup/restore/stored-state.ts';
@@ -24,23 +25,27 @@ import type { Source } from './stored-rows.ts';
 
 export interface NewerState {
   readonly map: ClusterMap;
-  /** The time of its last checkpoint. */
-  readonly asOfMs: number;
   /** False if only its map is newer. */
   readonly hasLaterRows: boolean;
-  /** Whether it belongs to a clone or a rehearsal, which cannot know what the restored cluster went on to withdraw. */
-  readonly ranBeside: boolean;
   /** Whether some of its rows are lost. */
   readonly isDamaged: boolean;
   /** Returns its objects. Those that it shares with the restored state are read from there. */
   readonly rowsBeside: (restored: StateRows) => StateRows;
 }
 
+export interface Comparison {
+  /** Oldest first. */
+  readonly states: readonly NewerState[];
+  /** Set if the final state of the restored cluster and of each successor is known. It is the time of the last one. */
+  readonly finalAtMs: number | undefined;
+}
+
 /** A state before its objects are verified. */
 interface Candidate extends Pick<StoredCluster, 'map' | 'shards' | 'problems'> {
   readonly store: SourceStore;
   readonly hasLaterRows: boolean;
-  readonly ranBeside: boolean;
+  /** False if the restored state has all that this one has. */
+  readonly isNewer: boolean;
 }
 
 export class NewerStates {
@@ -52,35 +57,40 @@ export class NewerStates {
     this.#options = options;
   }
 
-  /** Returns the states, oldest first. @throws RestoreError if one is unreadable and the user has not accepted that. */
-  async read(source: OpenSource): Promise<readonly NewerState[]> {
-    const { context, plan, named } = source;
+  /** @throws RestoreError if a state is unreadable and the user has not accepted that. */
+  async read(source: OpenSource): Promise<Comparison> {
+    const { plan, stored } = source;
     return comparing(async () => {
       const states: NewerState[] = [];
       const intact: Candidate[] = [];
+      const add = async (candidate: Candidate): Promise<void> => {
+        const state = candidate.isNewer ? await this.#verify(source, candidate) : undefined;
+        if (state !== undefined) states.push(state);
+        if (!(state?.isDamaged ?? candidate.problems.length > 0)) intact.push(candidate);
+      };
       for (const cluster of plan.newerClusters) {
         const candidate = await readCandidate(source, cluster);
-        if (candidate === undefined) continue;
-        const state = await this.#verify(source, candidate);
-        states.push(state);
-        if (!state.isDamaged) intact.push(candidate);
+        if (candidate !== undefined) await add(candidate);
       }
-      for (const { manifest, isOnlyHistory, ranBeside } of plan.newerBackups) {
-        const { clusterId, map } = manifest;
-        const isContinued = intact.some((one) => one.map.clusterId === clusterId && !hasLaterWrites(manifest, one));
-        if (isOnlyHistory && isContinued) continue;
-        const other = placeInStore('the other store', named === undefined ? context.from : context.to, clusterId);
-        const store = withSpares(backupStoreOf(context), [other], context.chunkCopies);
-        const shards = shardsOfBackup(manifest);
-        states.push(await this.#verify(source, { map, shards, problems: [], store, hasLaterRows: true, ranBeside }));
-      }
+      const isContinued = ({ manifest, isOnlyHistory }: NewerBackup): boolean =>
+        isOnlyHistory &&
+        intact.some((one) => one.map.clusterId === manifest.clusterId && !hasLaterWrites(manifest, one));
+      const lastKnown = plan.newerBackups.filter((backup) => !isContinued(backup));
+      const own = intact.filter((one) => one.map.clusterId === stored.map.clusterId && !hasLaterWrites(stored, one));
+      for (const { manifest } of lastKnown) await add(candidateOfBackup(source, manifest));
+      // A backup is never final, because its cluster went on running (M-I24).
+      const isFinal =
+        own.length > 0 && lastKnown.length === 0 && !plan.hasUnseenSuccessor && states.every((one) => !one.isDamaged);
       const countOf = ({ map }: NewerState): number => rebuiltOf(map).count;
-      return states.toSorted((a, b) => countOf(a) - countOf(b) || a.map.epoch - b.map.epoch);
+      return {
+        states: states.toSorted((a, b) => countOf(a) - countOf(b) || a.map.epoch - b.map.epoch),
+        finalAtMs: isFinal ? Math.max(...intact.map(lastCheckpointMs)) : undefined,
+      };
     });
   }
 
   async #verify({ context, stored, named }: OpenSource, candidate: Candidate): Promise<NewerState> {
-    const { map, store, hasLaterRows, ranBeside } = candidate;
+    const { map, store, hasLaterRows } = candidate;
     assertSupported(map);
     const inPlace = { copyTo: undefined, damaged: new Map<string, string>() };
     const objectsOf = (shard: StoredShard): readonly Source[] => sourcesOf({ from: store, to: store }, shard, inPlace);
@@ -110,20 +120,36 @@ export class NewerStates {
         return { ...shard.info, sources, hasGaps };
       });
     };
-    const asOfMs = Math.max(0, ...candidate.shards.map(({ checkpoint }) => checkpoint?.takenAtMs ?? 0));
-    return { map, asOfMs, hasLaterRows, ranBeside, isDamaged: problems.length > 0, rowsBeside };
+    return { map, hasLaterRows, isDamaged: problems.length > 0, rowsBeside };
   }
 }
 
-/** Returns a cluster's last state, unless it has nothing that the restored state lacks. */
+function lastCheckpointMs({ shards }: Candidate): number {
+  return Math.max(0, ...shards.map(({ checkpoint }) => checkpoint?.takenAtMs ?? 0));
+}
+
+function candidateOfBackup({ context, named }: OpenSource, manifest: BackupManifest): Candidate {
+  const other = placeInStore('the other store', named === undefined ? context.from : context.to, manifest.clusterId);
+  const store = withSpares(backupStoreOf(context), [other], context.chunkCopies);
+  return {
+    map: manifest.map,
+    shards: shardsOfBackup(manifest),
+    problems: [],
+    store,
+    hasLaterRows: true,
+    isNewer: true,
+  };
+}
+
+/** Returns a cluster's last state in an object store. */
 async function readCandidate({ context, stored }: OpenSource, cluster: NewerCluster): Promise<Candidate | undefined> {
-  const { clusterId, ranBeside } = cluster;
+  const { clusterId } = cluster;
   const isOwn = clusterId === stored.map.clusterId;
   const backups = context.backups && placeInStore('the other store', context.backups, clusterId);
   const store = withSpares(storeOf(context, cluster.store), [backups], context.chunkCopies);
   if (cluster.map === undefined) {
     const problems = [`the object store contains no intact manifest for cluster ${clusterId}`];
-    return isOwn ? { map: stored.map, shards: [], problems, store, hasLaterRows: false, ranBeside } : undefined;
+    return isOwn ? { map: stored.map, shards: [], problems, store, hasLaterRows: false, isNewer: true } : undefined;
   }
   const state = await readLatest({ ...context, from: store, onProgress: () => {} }, clusterId);
   // The shards of a restored cluster that ran only briefly may have stored nothing yet.
@@ -132,7 +158,7 @@ async function readCandidate({ context, stored }: OpenSource, cluster: NewerClus
   const hasLaterRows = !isOwn || hasLaterWrites(state, stored);
   const { epoch } = state.map;
   const mayBeNewer = epoch > stored.map.epoch || (epoch === stored.map.epoch && problems.length > 0);
-  return hasLaterRows || mayBeNewer ? { ...state, problems, store, hasLaterRows, ranBeside } : undefined;
+  return { ...state, problems, store, hasLaterRows, isNewer: hasLaterRows || mayBeNewer };
 }
 
 function damagedState(clusterId: ClusterId, problems: readonly string[]): RestoreError {

@@ -46,7 +46,7 @@ export async function readInventory(
   ];
   const target = await readListing(to, 'target', known);
   const source = from.objects === to.objects ? target : await readListing(from, 'source', known);
-  return { source, target, backups, backupsUrl };
+  return { source, target, targetUrl: context.toUrl, backups, backupsUrl };
 }
 
 /** Returns the object store that a listing describes. */

@@ -217,7 +217,11 @@ function listsOf({ keys }: Changed) {
   return Object.fromEntries(Object.entries(items).map(([kind, list]) => [kind, { count: list.length, items: list }]));
 }
 
-async function expectWithdrawn(restored: Started, { keys, people, clickSeries: series }: Changed): Promise<void> {
+async function expectWithdrawn(
+  restored: Started,
+  { keys, people, clickSeries: series }: Changed,
+  isFinal = true,
+): Promise<void> {
   const { links, run, records, cluster } = restored;
   expect(await restored.link('phish')).toMatchObject({ disabled: true, block: 1 });
   expect(await restored.link('secret')).toMatchObject({ url: `${url}second`, passwordHash });
@@ -245,7 +249,7 @@ async function expectWithdrawn(restored: Started, { keys, people, clickSeries: s
     { disabled: false, isDeactivated: true },
   ]);
   expect((await run(restored.teams.find('news', linearizable)))?.members).toEqual(['b']);
-  expect([await restored.sessionCount('stays'), await restored.sessionCount('leaves')]).toEqual([1, 0]);
+  expect([await restored.sessionCount('stays'), await restored.sessionCount('leaves')]).toEqual([isFinal ? 1 : 0, 0]);
   const reports = (await run(records('sharedReport').list({ limit: 10 }, linearizable))).records;
   expect(reports).toMatchObject([{ id: 'limited', value: '{"domain":"old.example"}' }]);
   expect(cluster.map).toMatchObject({ bans: [{ value: 'late.test' }], retiredHosts: [{ host: 'new.example' }] });
@@ -275,7 +279,7 @@ it('it also stays withdrawn in a copy of an earlier time, and if only a later ba
   const old = await changedCluster(false);
   await expectWithdrawn(await restore(old, old.objects, new MemoryBucket(), { copy: true, atMs: old.atMs }), old);
   await old.backUp('second');
-  await expectWithdrawn(await restore(old, old.backups, new MemoryBucket(), { backup: 'first' }), old);
+  await expectWithdrawn(await restore(old, old.backups, new MemoryBucket(), { backup: 'first' }), old, false);
 });
 
 it('an exact restore revives everything, and any other without a newer state ends all sessions', async () => {
@@ -395,20 +399,40 @@ it.each([false, true])('a rehearsal cannot show which sessions are valid (still 
   expect((await restored.key(key))?.revokedAtMs).toBeDefined();
 });
 
-it('a successor shows which sessions are valid, even if its clock is behind that of the backup', async () => {
-  const old = await start();
-  await old.signIn('stays');
-  const trueMs = await old.settle();
-  await old.settle(3_600_000);
-  await old.create('a');
-  await old.backUp('first');
-  const backups = { bucket: old.backups, policy: backupPolicy };
-  const successor = await restore(old, old.backups, new MemoryBucket(), { backup: 'first', exact: true }, { backups });
-  successor.cluster.chunks.cluster.nowMs = trueMs;
-  await successor.create('later');
-  await successor.backUp('second');
-  const restored = await restore(successor, old.backups, new MemoryBucket(), { backup: 'first' });
-  expect(await restored.sessionCount('stays')).toBe(1);
+describe('only a final state confirms a session (M-I24)', () => {
+  async function signedIn() {
+    const old = await start();
+    await old.signIn('ann');
+    await old.backUp('monday');
+    const earlier = copyOf(old.cluster.chunks.bucket);
+    await old.create('a');
+    await old.backUp('tuesday');
+    const sessionsAfter = async (from: MemoryBucket, to: MemoryBucket, options: Partial<RestoreOptions>) =>
+      (await restore(old, from, to, { takeOver: true, again: true, ...options })).sessionCount('ann');
+    return { ...old, objects: old.cluster.chunks.bucket, earlier, sessionsAfter };
+  }
+
+  it.each(['monday', 'tuesday'])('which is in the object store, and not in a backup (restoring %s)', async (backup) => {
+    const { backups, objects, earlier, sessionsAfter } = await signedIn();
+    expect(await sessionsAfter(backups, new MemoryBucket(), { backup })).toBe(0);
+    expect(await sessionsAfter(backups, earlier, { backup }), 'the object store is behind a backup').toBe(0);
+    expect(await sessionsAfter(backups, objects, { backup })).toBe(1);
+  });
+
+  it('which a rehearsal without a backup of its own cannot replace', async () => {
+    const old = await signedIn();
+    const objects = new MemoryBucket();
+    await (await restore(old, old.backups, objects, { backup: 'tuesday', exact: true })).settle();
+    expect(await old.sessionsAfter(old.backups, objects, { backup: 'tuesday' })).toBe(0);
+  });
+
+  it('and that of each successor is needed too', async () => {
+    const old = await signedIn();
+    const atMs = await old.settle();
+    const elsewhere = { ...contextOf(old, old.objects, new MemoryBucket()), toUrl: 's3://elsewhere' };
+    await restoreInMemory(elsewhere, 1, { atMs, takeOver: true });
+    expect(await old.sessionsAfter(old.objects, old.objects, { atMs })).toBe(0);
+  });
 });
 
 it.each(['other data', 'a kept copy'])('a successor is not discarded by %s', async (rival) => {

@@ -12,7 +12,7 @@ import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { lostHosts, withLostHosts } from './lost-hosts.ts';
 import type { LostHost } from './lost-hosts.ts';
 import { comparing } from './newer-states.ts';
-import type { NewerState } from './newer-states.ts';
+import type { Comparison } from './newer-states.ts';
 import type { OpenSource } from './open-source.ts';
 import { timeOf } from './restore-shard.ts';
 import type { ShardTarget } from './restore-shard.ts';
@@ -28,7 +28,7 @@ export interface WithdrawnList {
 }
 
 export interface Withdrawn {
-  /** The time of the newest state that was compared completely. Without one, all sessions have ended. */
+  /** The time of the old cluster's final state. If that state is unknown, all sessions have ended. */
   readonly comparedUntilMs: number | undefined;
   readonly lists: Readonly<Partial<Record<WithdrawalKind, WithdrawnList>>>;
 }
@@ -51,7 +51,7 @@ export async function findWithdrawals(
   { context, stored, damaged }: OpenSource,
   options: SourceOptions,
   copyTo: ClusterId | undefined,
-  states: readonly NewerState[],
+  { states, finalAtMs }: Comparison,
 ): Promise<Withdrawals> {
   const { map } = stored;
   if (options.exact === true)
@@ -59,12 +59,12 @@ export async function findWithdrawals(
   const restored = rowsOfState(context, stored.shards, { copyTo, damaged });
   const maps = states.map((state) => state.map);
   const withRows = states.filter(({ hasLaterRows }) => hasLaterRows);
-  const successors = withRows.filter(({ ranBeside }) => !ranBeside);
-  const isComplete = successors.length > 0 && states.every(({ isDamaged }) => !isDamaged);
   const nowMs = Math.floor(context.clock.nowMs());
   const comparison = { restored, newer: withRows.map((state) => state.rowsBeside(restored)), nowMs };
   const sha256 = (bytes: Uint8Array): Uint8Array => context.from.codec.sha256Of(bytes);
-  const access = await comparing(async () => accessChanges({ ...comparison, endsAllSessions: !isComplete, sha256 }));
+  const access = await comparing(async () =>
+    accessChanges({ ...comparison, endsAllSessions: finalAtMs === undefined, sha256 }),
+  );
   const accessByShard = Map.groupBy(access, ({ id }) => shardOf(map, utf8(id))?.id);
   // A link of a higher feature level may have attributes that the restored cluster must not store yet.
   const hasSameFormats = maps.every((newer) => levelOf(newer) <= Math.max(levelOf(map), minimumLevel));
@@ -84,9 +84,8 @@ export async function findWithdrawals(
     }
   });
   const hosts = states.length === 0 ? undefined : lostHosts(map, maps);
-  const comparedUntilMs = isComplete ? Math.max(...successors.map(({ asOfMs }) => asOfMs)) : undefined;
   return {
-    withdrawn: { comparedUntilMs, lists: tally.lists },
+    withdrawn: { comparedUntilMs: finalAtMs, lists: tally.lists },
     hosts,
     removedLinks: tally.removedLinks,
     map: withLostHosts(bans.length === 0 ? map : { ...map, bans: [...(map.bans ?? []), ...bans] }, hosts ?? []),
