@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -71,4 +71,40 @@ it('the restore of a backup revives nothing that was withdrawn later, unless it 
 
   expect(await restoreAndVisit(`${restore} --again --exact`)).toEqual([true, true, true, true, false, true]);
   expect(await as(key.token).getSession()).toMatchObject({ role: 'admin' });
+}, 300_000);
+
+it('a restore finds a revocation on the volume that it replaces, and under the prefix of its backup (M-I23)', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-withdrawn-'));
+  const pathOf = (name: string): string => join(folder.path, name);
+  writeFileSync(pathOf('token'), adminToken);
+  const stores = [`objectStore.url=file://${pathOf('objects')}`, `backup.url=file://${pathOf('backups')}`];
+  const set = [...stores, `auth.adminTokenFile=${pathOf('token')}`, 'backup.intervalMs=0', 'shutdown.timeoutMs=15000'];
+  await using cluster = await TestCluster.start({ nodes: 1, shards: 2, set });
+  const node = cluster.node(0);
+  const { api } = connect({ nodes: [node.api], token: adminToken, timeoutMs: 60_000 });
+  const early = await api.createApiKey({ body: { name: 'early', role: 'admin' } });
+  const late = await api.createApiKey({ body: { name: 'late', role: 'admin' } });
+  expect(await cli(cluster, 'backup', 'create', 'first', '--token', adminToken)).toMatchObject({ exitCode: 0 });
+  await api.revokeApiKey({ id: early.id });
+  await node.terminate();
+  await node.startUntilReady();
+
+  // A file in the place of its directory makes the object store unusable.
+  renameSync(pathOf('objects'), pathOf('unmounted'));
+  writeFileSync(pathOf('objects'), '');
+  await api.revokeApiKey({ id: late.id });
+  await node.terminate();
+  expect(await node.exitCode(), 'the stop has missed its final checkpoint').toBe(1);
+  rmSync(pathOf('objects'));
+  renameSync(pathOf('unmounted'), pathOf('objects'));
+
+  const source = ['--from', `file://${pathOf('backups')}`, '--backup', 'first', '--data', pathOf('elsewhere')];
+  const elsewhere = await cli({ nodes: [] }, 'cluster', 'rebuild', ...source, '--dry-run');
+  expect(elsewhere.err).toContain('(early) is revoked');
+  expect(elsewhere.err).not.toContain('(late) is revoked');
+  const replace = ['--config', node.configFile, '--replace', '--backup', 'first', '--take-over'];
+  expect(await cli(cluster, 'cluster', 'rebuild-volume', ...replace)).toMatchObject({ exitCode: 0 });
+  await node.startUntilReady();
+  for (const { token } of [early, late])
+    await expect(connect({ nodes: [node.api], token }).api.getSession()).rejects.toMatchObject({ status: 401 });
 }, 300_000);

@@ -42,8 +42,11 @@ import { startFailure } from './threads/shared/start-failure.ts';
 
 const secondMs = 1000;
 
-/** Runs a storage node until it receives a stop signal or is fenced. A fatal error exits the process with code 1. */
-export async function runNode(given: Config, awaitPeers: RunningNode['awaitPeers']): Promise<void> {
+/**
+ * Runs a storage node until it receives a stop signal or is fenced. A fatal error exits the process with code 1.
+ * @returns why the object store may lack the node's last writes, if it missed its final checkpoint.
+ */
+export async function runNode(given: Config, awaitPeers: RunningNode['awaitPeers']): Promise<string | undefined> {
   const logger = newLogger({ ...given.log, node: given.node.name, thread: 'main' });
   tuneHeaps(memorySizes(given));
   const limits = measureLimits();
@@ -56,20 +59,20 @@ export async function runNode(given: Config, awaitPeers: RunningNode['awaitPeers
   metrics.set('shortlink_node_memory_limit_bytes', config.node.memoryBytes);
   try {
     const hub = new MetricsHub(metrics);
-    await runBehindFence(config, { logger, metrics, hub, openFiles: limits.openFiles, awaitPeers });
+    return await runBehindFence(config, { logger, metrics, hub, openFiles: limits.openFiles, awaitPeers });
   } catch (error) {
-    exitWithError(logger, startFailure(error));
+    return exitWithError(logger, startFailure(error));
   }
 }
 
 /** Waits until the node is not fenced, then runs it until it is stopped or fenced. */
-async function runBehindFence(config: Config, shared: ProcessParts): Promise<void> {
+async function runBehindFence(config: Config, shared: ProcessParts): Promise<string | undefined> {
   const { logger, hub, openFiles } = shared;
   const fence = new Fence(config.node.fenceFile, logger);
   const signal = stopSignal();
   const ops = checkedHostPort(config.ops.address);
   const maxConnections = opsConnections(openFiles);
-  if (!(await waitWhileFenced({ fence, ops, maxConnections, metrics: hub, logger, stop: signal }))) return;
+  if (!(await waitWhileFenced({ fence, ops, maxConnections, metrics: hub, logger, stop: signal }))) return undefined;
   const fenced = fence
     .until(true)
     .then(() =>
@@ -78,8 +81,9 @@ async function runBehindFence(config: Config, shared: ProcessParts): Promise<voi
         'the node is fenced and is shutting down; after a restart, it will wait until the fence is removed',
       ),
     );
-  await runUnfenced(config, shared, { signal, fenced });
+  const missed = await runUnfenced(config, shared, { signal, fenced });
   fence.stop();
+  return missed;
 }
 
 interface ProcessParts extends Pick<RunningNode, 'awaitPeers'> {
@@ -94,7 +98,7 @@ interface ProcessParts extends Pick<RunningNode, 'awaitPeers'> {
  * Starts the node's components in sequence, then waits for a stop signal or a fence. `shutDown` drains the node and
  * stops the components in reverse order.
  */
-async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopReasons): Promise<void> {
+async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopReasons): Promise<string | undefined> {
   const { logger, metrics, hub, openFiles } = shared;
   const stop = Promise.race([reasons.signal, reasons.fenced]);
   const onFatal = (message: string): void => exitWithError(logger, message);
@@ -160,7 +164,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
 
   await stop;
   const { counts } = listeners;
-  await shutDown(config, reasons, { ...shared, ops, engine, listeners, counts, chunks, parts, onFatal });
+  return await shutDown(config, reasons, { ...shared, ops, engine, listeners, counts, chunks, parts, onFatal });
 }
 
 /** @returns a function that removes the file */

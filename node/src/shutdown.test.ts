@@ -47,12 +47,13 @@ test('the final checkpoints follow the last counts, and their failure is logged 
   const steps: string[] = [];
   const parts = new AsyncDisposableStack();
   parts.defer(() => void steps.push('stop'));
-  await stop({ 'shutdown.lameDuckMs': 0 }, parts, {
+  const missed = await stop({ 'shutdown.lameDuckMs': 0 }, parts, {
     counts: { beginShutdown: () => {}, close: async () => steps.push('counts') - 1 },
     chunks: { finalCheckpoints: async () => `after ${steps.join()}` },
     logger: pino({ level: 'error' }, { write: (line) => void steps.push(line) }),
   }).done;
   expect(steps).toEqual(['counts', expect.stringMatching(/after counts.*may lack the last writes/), 'stop']);
+  expect(missed).toBe('after counts');
 });
 
 test('a hung shutdown times out', async () => {

@@ -61,8 +61,15 @@ export interface RunningNode {
   readonly onFatal: (message: string) => void;
 }
 
-/** Shuts a node down gracefully, as described in docs/operations/hosts.md. */
-export async function shutDown(config: Config, { signal, fenced }: StopReasons, node: RunningNode): Promise<void> {
+/**
+ * Shuts a node down gracefully, as described in docs/operations/hosts.md.
+ * @returns why the object store may lack the last writes, or undefined if it has them.
+ */
+export async function shutDown(
+  config: Config,
+  { signal, fenced }: StopReasons,
+  node: RunningNode,
+): Promise<string | undefined> {
   const { ops, engine, listeners, counts, chunks, awaitPeers, parts, logger, onFatal } = node;
   await ops.drain();
   // Load balancers learn of a fence only through failing readiness probes, so a fenced node keeps serving until they
@@ -87,6 +94,7 @@ export async function shutDown(config: Config, { signal, fenced }: StopReasons, 
   await within(config.shutdown.timeoutMs * peersShareOfTimeout, awaitPeers());
   await parts.disposeAsync();
   logger.info({}, 'node stopped');
+  return reason;
 }
 
 /** Resolves when `work` completes or after `limitMs`, whichever comes first. */

@@ -14,6 +14,8 @@ import { readIdentity } from '../../src/engine/storage/directory.ts';
 import { engineConfig } from '../../src/threads/engine/engine-settings.ts';
 import { FakeDisk, FakePlatter } from '../disk/disk.ts';
 import { MemoryChunkFiles } from '../disk/memory-chunk-files.ts';
+import { MemoryBucket } from '../object-store/memory-bucket.ts';
+import { SimObjectStore } from '../object-store/sim-object-store.ts';
 import { simCodec } from '../process/sim-codec.ts';
 import { SimTimers } from '../world/sim-clock.ts';
 import type { Installation } from './installation.ts';
@@ -125,18 +127,23 @@ function simulatedVolume(cluster: Installation, { source, killAtRequest }: Resto
 function contextOf(cluster: Installation, request: VolumeRequest, source: Store | undefined): RestoreContext {
   const { world } = cluster.options;
   const { objects, backups } = cluster.stores;
-  const { clock, files } = defined(cluster.machines[0], 'the first machine');
+  const { clock, files, platter } = defined(cluster.machines[0], 'the first machine');
   const user = { clock, timers: new SimTimers(world, undefined), random: world.random(`restore ${world.nowUs}`) };
   const open = (url: string): BackupStore => {
     const store = [source, objects, backups].find((one) => one?.url === url);
     return { objects: defined(store, url).connect(user), codec: simCodec };
   };
+  const scratch = { objects: new SimObjectStore({ ...user, bucket: new MemoryBucket() }), codec: simCodec };
   return {
     ...user,
     from: open(request.from.url),
     backups: request.backups && open(request.backups.url),
     backupsUrl: request.backups?.url,
     chunkCopies: files,
+    oldVolume:
+      request.replaces === true
+        ? { reader: new FakeDisk(platter.fork()), openScratch: async () => scratch }
+        : undefined,
     to: open(objects.url),
     toUrl: request.from.url === objects.url ? undefined : objects.url,
     sleep: async (durationMs) => world.sleep(durationMs * 1000),

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { cp, open, readdir } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { cp, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { bucketServiceOf, isSameObjectStore } from '@shortlink/common/admin/object-store-url.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { DiskChunkReader } from '../adapters/chunk-files/disk-chunk-files.ts';
+import { FileObjectStore } from '../adapters/object-store/file-store.ts';
 import type { ObjectStoreSettings } from '../adapters/object-store/open-object-store.ts';
 import { RocksKvEngine } from '../adapters/rocksdb/rocks-kv-engine.ts';
 import { dataDirPaths, prepareDataDir, writeNodeIdFile } from '../adapters/system/data-dir.ts';
@@ -15,9 +18,10 @@ import { RestoreError } from '../core/backup/restore/restore-error.ts';
 import type { BackupStore } from '../engine/cold/object-store/documents.ts';
 import { previewRestore, restoreCluster } from '../engine/recovery/restore/restore-cluster.ts';
 import type { RestoreOptions, RestoreReport } from '../engine/recovery/restore/restore-cluster.ts';
-import type { RestoreContext } from '../engine/recovery/restore/restore-context.ts';
+import type { OldVolume, RestoreContext } from '../engine/recovery/restore/restore-context.ts';
 import type { RestoreSummary } from '../engine/recovery/restore/restore-summary.ts';
 import { readIdentity } from '../engine/storage/directory.ts';
+import { StoreCorruptError, StoreFailedError } from '../ports/kv-engine.ts';
 import type { KvEngine } from '../ports/kv-engine.ts';
 import { ObjectStoreError } from '../ports/object-store.ts';
 import { checkObjectStore, verdictLine } from '../services/admin/object-store-check/check-object-store.ts';
@@ -25,6 +29,8 @@ import { engineConfig } from '../threads/engine/engine-settings.ts';
 import { openRetryingStore } from '../threads/shared/open-retrying-store.ts';
 
 const checkTimeoutMs = 15_000;
+/** The subdirectory of `data.dir` to which the rows of a replaced volume are exported for the comparison. */
+const scratchDirectory = '.rebuild-export';
 
 export interface RestoreRequest extends Omit<
   RestoreOptions,
@@ -97,6 +103,7 @@ async function openContext(request: RestoreRequest, resources: AsyncDisposableSt
   const from = await openStore(request.from);
   // If the new nodes have no object store, the restore writes only its marker manifest, which goes to `from`.
   const isSame = target.url === '' || JSON.stringify(target) === JSON.stringify(request.from);
+  const others = new Map<string, BackupStore>();
   const warnOfBackups = (error: unknown): undefined => {
     if (!(error instanceof ObjectStoreError)) throw error;
     request.onWarning(`the backup store cannot be opened, so it is not considered: ${error.message}`);
@@ -108,12 +115,51 @@ async function openContext(request: RestoreRequest, resources: AsyncDisposableSt
     backups: request.backups && (await openStore(request.backups, true).catch(warnOfBackups)),
     backupsUrl: request.backups?.url,
     chunkCopies: resources.adopt(new DiskChunkReader(dataDirPaths(data.dir).chunks), async (reader) => reader.close()),
+    oldVolume:
+      request.replaces === true && request.exact !== true
+        ? await openOldVolume(data.dir, request, resources)
+        : undefined,
+    openOther: async (url) => {
+      const configured = [target, request.from, ...(request.backups === undefined ? [] : [request.backups])];
+      // Only the user's options say where a service is, so a stored URL cannot direct their credentials elsewhere.
+      const options = configured.find((one) => [undefined, bucketServiceOf(one.url)].includes(bucketServiceOf(url)));
+      if (options === undefined) throw new ObjectStoreError('invalid', 'no option configures its storage service');
+      const settings = { ...options, url };
+      if ([target, request.from].some((one) => isSameObjectStore(one, settings))) return undefined;
+      if (!others.has(url)) others.set(url, await openStore(settings, true));
+      return others.get(url);
+    },
     clock: systemClock,
     random: new SystemRandom(),
     sleep,
     yieldThread: async () => nextTurn(),
     onProgress: request.onProgress,
   };
+}
+
+/** Returns undefined if the database is corrupt or in use. */
+async function openOldVolume(
+  dataDir: string,
+  { onWarning }: RestoreRequest,
+  resources: AsyncDisposableStack,
+): Promise<OldVolume | undefined> {
+  const path = dataDirPaths(dataDir).store;
+  if (!existsSync(path)) return undefined;
+  const reader = await RocksKvEngine.open({ path, mustExist: true }).catch((error: unknown) => {
+    if (!(error instanceof StoreCorruptError || error instanceof StoreFailedError)) throw error;
+    onWarning(`the volume cannot be opened, so its last changes are not compared: ${error.message}`);
+  });
+  if (reader === undefined) return undefined;
+  resources.defer(async () => reader.close());
+  const directory = join(dataDir, scratchDirectory);
+  resources.defer(async () => rm(directory, { recursive: true, force: true }));
+  let scratch: BackupStore | undefined;
+  const openScratch = async (): Promise<BackupStore> =>
+    (scratch ??= {
+      objects: resources.adopt(await FileObjectStore.open(directory), async (objects) => objects.close()),
+      codec: zlibChunkCodec,
+    });
+  return { reader, openScratch };
 }
 
 /** Fills the first node's database, then copies its files to the other nodes. */

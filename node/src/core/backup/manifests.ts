@@ -15,6 +15,9 @@ import type { Sha256Of } from './checked-json.ts';
 
 export const documentVersion = 1;
 
+/** The feature level from which a backup names the object store of its cluster. */
+export const objectStoreUrlLevel = 13;
+
 interface DocumentHeader {
   readonly version: typeof documentVersion;
   readonly clusterId: ClusterId;
@@ -140,6 +143,8 @@ export interface BackupManifest extends DocumentHeader {
   readonly follows?: readonly { readonly name: string; readonly modifiedMs: number }[] | undefined;
   /** If it is absent, the backup has the version that `impliedVersion` returns. */
   readonly lineage?: Lineage | undefined;
+  /** The cluster's `objectStore.url`, where a restore looks for newer states. It is stored from `objectStoreUrlLevel` on. */
+  readonly objectStoreUrl?: string | undefined;
   readonly map: ClusterMap;
   /** In the same order as the shards in the cluster map. */
   readonly shards: readonly { readonly manifest: ShardManifest; readonly checkpoint: CheckpointManifest }[];

@@ -45,6 +45,7 @@ export function openBackups(config: Config, deps: BackupDependencies): (BackupPo
   if (url.startsWith('file:')) void openStore().catch(() => undefined);
   return {
     url,
+    objectStoreUrl: config.objectStore.url,
     policy: { intervalMs, verifyIntervalMs, verifyRows, keepMs, allowOtherClusters },
     record: newBackupRecord({ shards, clock, random, sha256 }),
     observer: meteredBackups(deps),

@@ -52,6 +52,8 @@ export const nodeCommand: Command = {
     const { runNode } = await import('../../../main.ts');
     const live = await withDevLive(config, flags.config);
     if (live.warning !== undefined) io.err(`shortlink: ${live.warning}`);
-    await runNode(live.config, awaitPeers);
+    const missed = await runNode(live.config, awaitPeers);
+    if (missed !== undefined)
+      throw new CliError('failed', `the node stopped without a final checkpoint, so keep its volume: ${missed}`);
   },
 };

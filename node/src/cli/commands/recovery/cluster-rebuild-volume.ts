@@ -101,7 +101,7 @@ export async function restoreVolume(
     if (flags.replace || mustRestore) throw new CliError('usage', `nothing was restored: ${reason}`);
     return io.out(`nothing to do: ${reason}`);
   }
-  // A dry run with --replace does not open the volume, so the node may be running.
+  // A dry run with --replace also works while the node is running.
   const replaces = (isDryRun && flags.replace) || (await volume.holdsData(flags.replace));
   if (replaces && !flags.replace) {
     const message = 'nothing was restored; to replace the existing data, add --replace';

@@ -18,11 +18,16 @@ export interface Inventory {
   /** The backup store, or its failure. Undefined if there is none. */
   readonly backups: Backups | Error | undefined;
   readonly backupsUrl: string | undefined;
+  /** The other object stores in which the restored cluster or a successor has run, or their failures, by URL. */
+  readonly others?: ReadonlyMap<string, Listing | Error>;
+  /** The cluster map on the volume that the restore replaces. */
+  readonly volume?: ClusterMap | undefined;
 }
 
 /** The contents of an object store. */
 export interface Listing {
-  readonly name: 'source' | 'target';
+  /** `source`, `target`, or the URL of another store. */
+  readonly name: string;
   /** The clusters that have a manifest. */
   readonly clusters: readonly ListedCluster[];
   readonly markers: Markers;

@@ -32,6 +32,8 @@ export interface RestorePlan extends Relatives {
   readonly source: SourceState | BackupManifest;
   /** What the user must know about the store that was not chosen. */
   readonly notes: readonly string[];
+  /** Describes the stores that may have newer states, but may as well be gone. */
+  readonly unread: readonly string[];
 }
 
 type Decision = Pick<RestorePlan, 'source' | 'notes'>;
@@ -55,7 +57,12 @@ export function planRestore(
       : decide(inventory, chosen, defined(state, 'the state of the chosen cluster'), options);
   if (decision instanceof Error) return withAlternatives(decision, inventory, options.cluster);
   const relatives = relativesOf(inventory, decision.source, options);
-  return undiscarded(relatives.replaced, options) ?? { ...decision, ...relatives };
+  const unread = [...(inventory.others ?? [])].flatMap(([url, store]) =>
+    store instanceof Error
+      ? `the old object store ${url} cannot be read, so it was not compared: ${store.message}`
+      : [],
+  );
+  return undiscarded(relatives.replaced, options) ?? { ...decision, ...relatives, unread };
 }
 
 /** Decides between the state in the object store and the latest backups. */

@@ -23,7 +23,7 @@ import type { StoredCluster } from './stored-state.ts';
 
 /** A cluster whose last state in an object store may be newer than the restored one. */
 export interface NewerCluster extends ListedCluster {
-  readonly store: Listing['name'];
+  readonly store: string;
 }
 
 /** The last backup of a history. */
@@ -36,6 +36,8 @@ export interface NewerBackup {
 export interface Relatives {
   readonly newerClusters: readonly NewerCluster[];
   readonly newerBackups: readonly NewerBackup[];
+  /** The map on the replaced volume, if that belongs to the restored cluster or a successor. */
+  readonly newerVolume: ClusterMap | undefined;
   /** Whether a marker names a successor that may have run in a store which the restore cannot read. */
   readonly hasUnseenSuccessor: boolean;
   /** The current clusters that the restore supersedes besides its source, so that the next restore finds only one. */
@@ -49,19 +51,47 @@ export function relativesOf(inventory: Inventory, restored: Restored, options: S
   return {
     newerClusters: exact ? [] : newerClusters(inventory, restored, options),
     newerBackups: exact ? [] : newerBackups(inventory, restored),
+    newerVolume: !exact && isVolumeRelated(inventory, restored) ? inventory.volume : undefined,
     hasUnseenSuccessor: hasUnseenSuccessor(inventory, restored),
     replaced: copy ? [] : replacedClusters(inventory.target, restored.map, options),
   };
 }
 
 /** Returns the object stores in which the restored cluster and its successors may have run. */
-export function objectStoresOf({ source, target }: Inventory, restored: Restored): readonly Listing[] {
-  return isBackup(restored) || source === target ? [target] : [source, target];
+export function objectStoresOf({ source, target, others }: Inventory, restored: Restored): readonly Listing[] {
+  const readable = [...(others?.values() ?? [])].flatMap((store) => (store instanceof Error ? [] : store));
+  return [...(isBackup(restored) || source === target ? [] : [source]), target, ...readable];
+}
+
+/** Returns the URLs that the backups and markers of the restored cluster and its successors give for their object stores. */
+export function relatedUrls(inventory: Inventory, restored: Restored): readonly string[] {
+  const backups = [...readableBackups(inventory).manifests.values()].filter(({ map }) =>
+    continues(descentOf(map), restored.map),
+  );
+  const urls = [
+    ...backups.map(({ objectStoreUrl }) => objectStoreUrl),
+    ...markersFrom(inventory, restored).map((marker) => (marker instanceof Error ? undefined : marker.target)),
+  ];
+  return urls.flatMap((url) => (url === undefined || url === '' ? [] : url));
+}
+
+/** Returns the markers of the restored cluster and its successors. */
+function markersFrom(inventory: Inventory, restored: Restored): readonly (Marker | Error)[] {
+  const own = restored.map.clusterId;
+  return objectStoresOf(inventory, restored).flatMap(({ markers }) =>
+    [own, ...successorsOf(markers, own)].flatMap((id) => markers.get(id) ?? []),
+  );
+}
+
+function isVolumeRelated(inventory: Inventory, restored: Restored): boolean {
+  const { volume } = inventory;
+  if (volume === undefined || !continues(descentOf(volume), restored.map)) return false;
+  return !successorsOf(inventory.target.markers, volume.clusterId).includes(restored.map.clusterId);
 }
 
 function newerClusters(inventory: Inventory, restored: Restored, { atMs }: SourceOptions): readonly NewerCluster[] {
   const own = restored.map.clusterId;
-  const seen = new Set(isBackup(restored) || atMs !== undefined ? [] : [own]);
+  const isLatest = !isBackup(restored) && atMs === undefined;
   const found: NewerCluster[] = [];
   for (const { name, clusters, markers } of objectStoresOf(inventory, restored)) {
     const chain = [own, ...successorsOf(markers, own)];
@@ -71,9 +101,8 @@ function newerClusters(inventory: Inventory, restored: Restored, { atMs }: Sourc
       // Only the markers can relate a cluster whose map is unreadable.
       const isRelated = map === undefined ? chain.includes(clusterId) : continues(descentOf(map), restored.map);
       const isDiscarded = successorsOf(markers, clusterId).includes(own);
-      if (!hasUploads || !isRelated || isDiscarded || seen.has(clusterId)) continue;
-      seen.add(clusterId);
-      found.push({ ...cluster, store: name });
+      const isRestored = isLatest && clusterId === own && name === inventory.source.name;
+      if (hasUploads && isRelated && !isDiscarded && !isRestored) found.push({ ...cluster, store: name });
     }
   }
   return found;
@@ -81,17 +110,11 @@ function newerClusters(inventory: Inventory, restored: Restored, { atMs }: Sourc
 
 /** A successor without a manifest in the store where it was to run is an unfinished restore, which never ran. */
 function hasUnseenSuccessor(inventory: Inventory, restored: Restored): boolean {
-  const own = restored.map.clusterId;
   const stores = objectStoresOf(inventory, restored);
   const isUnseen = ({ by, target = '' }: Marker): boolean =>
     by === 'unknown' ||
     (target !== '' && target !== inventory.targetUrl && stores.every((store) => findCluster(store, by) === undefined));
-  return stores.some(({ markers }) =>
-    [own, ...successorsOf(markers, own)].some((id) => {
-      const marker = markers.get(id);
-      return marker !== undefined && (marker instanceof Error || isUnseen(marker));
-    }),
-  );
+  return markersFrom(inventory, restored).some((marker) => marker instanceof Error || isUnseen(marker));
 }
 
 function newerBackups(inventory: Inventory, restored: Restored): readonly NewerBackup[] {

@@ -26,6 +26,7 @@ export function testBackupPorts(
   const sha256 = (bytes: Uint8Array): Uint8Array => zlibChunkCodec.sha256Of(bytes);
   return {
     url: 's3://backups',
+    objectStoreUrl: 's3://objects',
     policy,
     record: newBackupRecord({ shards: new ShardsClient(node), clock, random, sha256 }),
     observer: { seen: () => {}, damaged: () => {}, ended: () => {} },

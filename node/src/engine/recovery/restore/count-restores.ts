@@ -78,7 +78,7 @@ export async function countRestores(
       highest = Math.max(highest, rebuiltOf(map).count + (hasSuccessor ? 1 : 0));
       if (marker instanceof Error) unread.set(what, marker.message);
       if (clusterId === stored.map.clusterId) continue;
-      const newest = await readNewestRevision({ ...context, from: storeOf(context, name) }, clusterId).catch(
+      const newest = await readNewestRevision({ ...context, from: await storeOf(context, name) }, clusterId).catch(
         failureOrThrow,
       );
       if (newest instanceof Error) unread.set(what, newest.message);

@@ -15,6 +15,8 @@ import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { isDamage } from '../../cold/object-store/object-source.ts';
 import { irreparableDamage, isReplaced, placeInStore, withSpares } from './intact-copies.ts';
 import type { SourceStore } from './intact-copies.ts';
+import { VolumeReader } from './old-volume.ts';
+import type { VolumeState } from './old-volume.ts';
 import type { OpenSource } from './open-source.ts';
 import { assertSupported } from './read-backup.ts';
 import { backupStoreOf, storeOf } from './read-inventory.ts';
@@ -46,12 +48,16 @@ interface Candidate extends Pick<StoredCluster, 'map' | 'shards' | 'problems'> {
   readonly hasLaterRows: boolean;
   /** False if the restored state has all that this one has. */
   readonly isNewer: boolean;
+  /** Set for the replaced volume. Its damage needs no consent, because that may be the reason for the restore. */
+  readonly volume?: VolumeState;
 }
 
 export class NewerStates {
   readonly #options: SourceOptions;
   /** The objects that an earlier call found intact. */
   readonly #verified = new Map<BackupStore['objects'], Set<string>>();
+
+  readonly #volume = new VolumeReader();
 
   constructor(options: SourceOptions) {
     this.#options = options;
@@ -72,6 +78,8 @@ export class NewerStates {
         const candidate = await readCandidate(source, cluster);
         if (candidate !== undefined) await add(candidate);
       }
+      const onVolume = await this.#readVolume(source, intact);
+      if (onVolume !== undefined) await add(onVolume);
       const isContinued = ({ manifest, isOnlyHistory }: NewerBackup): boolean =>
         isOnlyHistory &&
         intact.some((one) => one.map.clusterId === manifest.clusterId && !hasLaterWrites(manifest, one));
@@ -79,14 +87,36 @@ export class NewerStates {
       const own = intact.filter((one) => one.map.clusterId === stored.map.clusterId && !hasLaterWrites(stored, one));
       for (const { manifest } of lastKnown) await add(candidateOfBackup(source, manifest));
       // A backup is never final, because its cluster went on running (M-I24).
-      const isFinal =
-        own.length > 0 && lastKnown.length === 0 && !plan.hasUnseenSuccessor && states.every((one) => !one.isDamaged);
+      const mayLackWrites = lastKnown.length > 0 || plan.hasUnseenSuccessor || onVolume?.volume?.isFinal === false;
+      const isFinal = own.length > 0 && !mayLackWrites && states.every(({ isDamaged }) => !isDamaged);
       const countOf = ({ map }: NewerState): number => rebuiltOf(map).count;
       return {
         states: states.toSorted((a, b) => countOf(a) - countOf(b) || a.map.epoch - b.map.epoch),
         finalAtMs: isFinal ? Math.max(...intact.map(lastCheckpointMs)) : undefined,
       };
     });
+  }
+
+  /** Returns undefined if the volume neither has writes that `inStores` lack, nor shows that there are none. */
+  async #readVolume(
+    { context, plan, stored }: OpenSource,
+    inStores: readonly Candidate[],
+  ): Promise<Candidate | undefined> {
+    const map = plan.newerVolume;
+    if (map === undefined) return undefined;
+    assertSupported(map);
+    const same = [{ ...stored, store: context.from }, ...inStores].filter((one) => one.map.clusterId === map.clusterId);
+    const known = same.findLast((one) => same.every((other) => !hasLaterWrites(other, one))) ?? same.at(-1);
+    const volume = await this.#volume.read(context, map, known?.shards ?? []);
+    if (volume === undefined) return undefined;
+    const hasLaterRows = volume.scratch !== undefined;
+    const isNewer = hasLaterRows || map.epoch > (known?.map.epoch ?? 0);
+    if (!isNewer && !volume.isFinal) return undefined;
+    const places = [volume.scratch, context.to, context.backups].map(
+      (one) => one && placeInStore('another store', one, map.clusterId),
+    );
+    const store = withSpares(known?.store ?? context.to, places, context.chunkCopies);
+    return { map, shards: volume.shards, problems: [], store, hasLaterRows, isNewer, volume };
   }
 
   async #verify({ context, stored, named }: OpenSource, candidate: Candidate): Promise<NewerState> {
@@ -108,7 +138,7 @@ export class NewerStates {
     }
     const problems = [...candidate.problems, ...damaged.values()];
     // A plan that has replaced a damaged object store with a backup has already accepted that damage.
-    const isAccepted = named !== undefined && this.#options.backup === undefined;
+    const isAccepted = candidate.volume !== undefined || (named !== undefined && this.#options.backup === undefined);
     if (problems.length > 0 && !this.#options.skipDamaged && !isAccepted) throw damagedState(map.clusterId, problems);
     const rowsBeside = (restored: StateRows): StateRows => {
       const intact = new Map(restored.flatMap(({ sources }) => sources).map((source) => [digestOf(source), source]));
@@ -146,7 +176,7 @@ async function readCandidate({ context, stored }: OpenSource, cluster: NewerClus
   const { clusterId } = cluster;
   const isOwn = clusterId === stored.map.clusterId;
   const backups = context.backups && placeInStore('the other store', context.backups, clusterId);
-  const store = withSpares(storeOf(context, cluster.store), [backups], context.chunkCopies);
+  const store = withSpares(await storeOf(context, cluster.store), [backups], context.chunkCopies);
   if (cluster.map === undefined) {
     const problems = [`the object store contains no intact manifest for cluster ${clusterId}`];
     return isOwn ? { map: stored.map, shards: [], problems, store, hasLaterRows: false, isNewer: true } : undefined;

@@ -28,7 +28,7 @@ import { verifyChunks } from './copy-chunks.ts';
 import { irreparableDamage, placeInStore, withSpares } from './intact-copies.ts';
 import { readAtTime } from './read-at-time.ts';
 import { assertSupported } from './read-backup.ts';
-import { backupStoreOf, readInventory } from './read-inventory.ts';
+import { backupStoreOf, readInventory, withRelatedPlaces } from './read-inventory.ts';
 import { readLatest } from './read-salvage.ts';
 import type { RestoreContext } from './restore-context.ts';
 
@@ -47,11 +47,14 @@ export interface OpenSource {
 
 /** @throws RestoreError if the restore is impossible or needs the user's decision, or ObjectStoreError. */
 export async function openSource(given: RestoreContext, options: SourceOptions): Promise<OpenSource> {
-  const inventory = await readInventory(given, options);
-  const chosen = chooseSource(inventory, options);
+  const listed = await readInventory(given, options);
+  const chosen = chooseSource(listed, options);
   const cluster = 'clusterId' in chosen ? chosen : undefined;
-  const context = cluster === undefined ? given : await inObjectStore(given, inventory, cluster, options);
+  const context = cluster === undefined ? given : await inObjectStore(given, listed, cluster, options);
   const state = cluster && (await readChosen(context, cluster, options).catch(restoreErrorOrThrow));
+  const asked = 'backup' in chosen ? chosen.backup : state;
+  const compares = asked !== undefined && !(asked instanceof Error) && options.exact !== true;
+  const inventory = compares ? await withRelatedPlaces(given, listed, asked) : listed;
   const plan = planRestore(inventory, state, options);
   if (plan instanceof Error) throw plan;
   const { source } = plan;
@@ -63,11 +66,7 @@ export async function openSource(given: RestoreContext, options: SourceOptions):
 }
 
 /** Reads what the old cluster may have uploaded until it saw its `superseded-by` marker. @throws RestoreError, ObjectStoreError */
-export async function reopenSource(
-  opened: OpenSource,
-  inventory: Inventory,
-  options: SourceOptions,
-): Promise<OpenSource> {
+export async function reopenSource(opened: OpenSource, listed: Inventory, options: SourceOptions): Promise<OpenSource> {
   const { context, named } = opened;
   let { source } = opened.plan;
   if (named === undefined && options.atMs === undefined) {
@@ -75,6 +74,8 @@ export async function reopenSource(
     const loss = unacceptedLoss(source, options);
     if (loss !== undefined) throw loss;
   }
+  const inventory =
+    options.exact === true ? listed : await withRelatedPlaces(context, listed, source, opened.inventory);
   const plan = { ...opened.plan, source, ...relativesOf(inventory, source, options) };
   return { ...opened, inventory, plan, stored: isBackup(source) ? opened.stored : source };
 }

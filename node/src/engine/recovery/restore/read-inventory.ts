@@ -1,11 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the clusters, markers and backups in the stores. All decisions of a restore are made from this inventory.
+import { defined } from '@shortlink/common/assert.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { allCheckpointsPrefix, backupsPrefix, clusterManifestPrefix } from '../../../core/backup/backup-names.ts';
+import {
+  allCheckpointsPrefix,
+  backupsPrefix,
+  clusterManifestPrefix,
+  manifestsPrefix,
+} from '../../../core/backup/backup-names.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
 import { currentClusters, lastBackups, readableBackups, successorsOf } from '../../../core/backup/restore/inventory.ts';
 import type { Backups, Catalog, Inventory, ListedCluster, Listing } from '../../../core/backup/restore/inventory.ts';
+import { relatedUrls } from '../../../core/backup/restore/relatives.ts';
 import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
+import type { StoredCluster } from '../../../core/backup/restore/stored-state.ts';
 import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
 import { listObjects, listSequence } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
@@ -14,12 +22,14 @@ import { claimingCluster } from '../../links/bulk-load/load-target.ts';
 import { readBackupManifest, readCatalog } from '../backup/catalog.ts';
 import { failureOrThrow, rejectionOrThrow } from '../backup/damage.ts';
 import { clustersIn, hasManifest, hasUploads } from '../backup/find-clusters.ts';
+import { mapOnVolume } from './old-volume.ts';
 import { readMap } from './read-backup.ts';
 import type { RestoreContext } from './restore-context.ts';
 
 const call = { timeoutMs: 30_000 };
-/** A backup store that hangs must not delay a restore that may not need it. */
+/** A store that hangs must not delay a restore that may not need it. */
 const probeTimeoutMs = 5000;
+const otherStoresMax = 16;
 
 /**
  * `earlier` is a previous inventory of the same restore. Its backups are used if the backup store has failed at either time.
@@ -50,8 +60,37 @@ export async function readInventory(
 }
 
 /** Returns the object store that a listing describes. */
-export function storeOf({ from, to }: RestoreContext, name: Listing['name']): BackupStore {
-  return name === 'source' ? from : to;
+export async function storeOf({ from, to, openOther }: RestoreContext, name: string): Promise<BackupStore> {
+  if (name === 'source') return from;
+  return name === 'target' ? to : defined(await openOther?.(name), 'a store that was listed');
+}
+
+/**
+ * Adds the further places that may have a newer state than `restored`: the volume that is replaced, and the object stores
+ * that its backups and markers name. A store that could not be read for the `earlier` inventory is not tried again.
+ */
+export async function withRelatedPlaces(
+  context: RestoreContext,
+  inventory: Inventory,
+  restored: StoredCluster | BackupManifest,
+  earlier?: Inventory,
+): Promise<Inventory> {
+  const others = new Map([...(earlier?.others ?? [])].filter(([, store]) => store instanceof Error));
+  const extended = { ...inventory, others, volume: mapOnVolume(context) };
+  const urls = new Set(relatedUrls(extended, restored));
+  for (const url of urls) {
+    if (others.has(url) || others.size >= otherStoresMax) continue;
+    const listing = await readOther(context, url, restored.map.clusterId).catch(failureOrThrow);
+    if (listing !== undefined) others.set(url, listing);
+    for (const further of relatedUrls(extended, restored)) urls.add(further);
+  }
+  return extended;
+}
+
+async function readOther({ openOther }: RestoreContext, url: string, own: ClusterId): Promise<Listing | undefined> {
+  const store = await openOther?.(url);
+  await store?.objects.list({ prefix: manifestsPrefix(own), limit: 1 }, { timeoutMs: probeTimeoutMs });
+  return store && readListing(store, url, [own]);
 }
 
 /** Returns the store from which a backup is restored. */
@@ -74,7 +113,7 @@ export async function readBackups(store: BackupStore, named: string | undefined,
 /** `known` has the clusters to look for even if the store does not list them. @throws ObjectStoreError */
 export async function readListing(
   store: BackupStore,
-  name: Listing['name'],
+  name: string,
   known: readonly ClusterId[] = [],
 ): Promise<Listing> {
   const ids = new Set<ClusterId>();

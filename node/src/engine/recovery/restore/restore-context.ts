@@ -2,6 +2,7 @@
 import type { Clock } from '@shortlink/common/clock.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import type { ChunkCopies } from '../../../ports/chunk-peers.ts';
+import type { KvReader } from '../../../ports/kv-engine.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import type { SourceStore } from './intact-copies.ts';
 
@@ -15,6 +16,13 @@ export interface RestoreContext {
   readonly backupsUrl?: string | undefined;
   /** The chunk copies on the volume that is being replaced. */
   readonly chunkCopies?: ChunkCopies | undefined;
+  /** The database on that volume, if it can be opened. */
+  readonly oldVolume?: OldVolume | undefined;
+  /**
+   * Opens an object store that a backup or a marker names, for reading. Returns undefined for `from` and `to`.
+   * @throws ObjectStoreError
+   */
+  readonly openOther?: ((url: string) => Promise<BackupStore | undefined>) | undefined;
   /** The new cluster's object store, which may be the same one. */
   readonly to: BackupStore;
   /** The new cluster's `objectStore.url`, or undefined if it is the same as the old cluster's. */
@@ -26,4 +34,10 @@ export interface RestoreContext {
   readonly yieldThread: () => Promise<void>;
   /** Reports progress. `what` describes the unit being counted. */
   readonly onProgress: (what: string, done: number, total: number) => void;
+}
+
+export interface OldVolume {
+  readonly reader: KvReader;
+  /** Opens a temporary store for the rows that only the volume has. @throws ObjectStoreError */
+  readonly openScratch: () => Promise<BackupStore>;
 }

@@ -76,7 +76,7 @@ export async function summarize(
 ): Promise<Omit<RestoreSummary, 'superseded'>> {
   const { context, inventory, stored, named, damaged } = source;
   const { notes } = source.plan;
-  const problems = [...stored.problems, ...notes];
+  const problems = [...stored.problems, ...notes, ...source.plan.unread];
   const isImported = stored.map.nodes.length === 0;
   const replaced = replacementsIn(context.from);
   const linkCount = await countLinks(context, stored.shards, { copyTo, damaged });

@@ -3,10 +3,12 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { describe, expect, it } from 'vitest';
+import { FakeDisk } from '../../../../sim/disk/disk.ts';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
 import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { servicesOver, userPolicy } from '../../../servers/testing/api-fixture.ts';
 import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
 import { importVisits } from '../../../services/analytics/clicks/record/import-visits.ts';
@@ -23,6 +25,7 @@ import { during } from '../../testing/large-messages.ts';
 import { namesIn } from '../backup/testing/keys.ts';
 import { previewRestore } from './restore-cluster.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
+import type { RestoreContext } from './restore-context.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
 
 const dayMs = 86_400_000;
@@ -97,10 +100,10 @@ async function restore(
   old: Started,
   from: MemoryBucket,
   to: MemoryBucket,
-  options: Partial<RestoreOptions>,
+  options: Partial<RestoreOptions> & { readonly places?: Partial<RestoreContext> },
   settings: Partial<ChunkClusterOptions> = {},
 ) {
-  const context = contextOf(old, from, to, ++seed);
+  const context = { ...contextOf(old, from, to, ++seed), ...options.places };
   const { report, platters } = await restoreInMemory(context, 1, { historyMs: 30 * dayMs, ...options });
   const restored = await start({ bucket: to, platters, seed, ...settings });
   restored.cluster.chunks.cluster.nowMs = old.cluster.chunks.cluster.nowMs;
@@ -280,6 +283,61 @@ it('it also stays withdrawn in a copy of an earlier time, and if only a later ba
   await expectWithdrawn(await restore(old, old.objects, new MemoryBucket(), { copy: true, atMs: old.atMs }), old);
   await old.backUp('second');
   await expectWithdrawn(await restore(old, old.backups, new MemoryBucket(), { backup: 'first' }), old, false);
+});
+
+/** Returns the first node's volume as a crash would leave it. */
+function volumeOf({ cluster }: Started): Partial<RestoreContext> {
+  const reader = new FakeDisk(defined(cluster.chunks.cluster.platters[0], 'a disk').fork());
+  const scratch = restoreContext(new MemoryBucket(), 0).from;
+  return { oldVolume: { reader, openScratch: async () => scratch } };
+}
+
+it('it stays withdrawn if only the replaced volume has it (M-I23)', async () => {
+  const old = await changedCluster(false);
+  await expectWithdrawn(
+    await restore(old, old.backups, new MemoryBucket(), { backup: 'first', places: volumeOf(old) }),
+    old,
+  );
+});
+
+it.each([1, 3])('a restore of the latest state is compared with the volume of one of %i nodes', async (nodes) => {
+  const old = await start({ nodes });
+  await old.cluster.complete(splitAt(1, 'm'));
+  const keys = [await old.newKey('kept'), await old.newKey('gone')] as const;
+  for (const code of ['a', 'z']) await old.create(code);
+  await old.signIn('stays');
+  await old.settle();
+  const behind = copyOf(old.cluster.chunks.bucket);
+  await old.run(old.apiKeys.delete(keys[1], timeout));
+  await old.settle();
+  const restored = await restore(old, behind, behind, { takeOver: true, places: volumeOf(old) });
+  expect([(await restored.key(keys[0]))?.name, await restored.key(keys[1])]).toEqual(['kept', undefined]);
+  expect(await restored.sessionCount('stays'), 'other nodes may have had later writes').toBe(nodes === 1 ? 1 : 0);
+});
+
+it('a volume that is behind the restored state, or has other data, withdraws nothing', async () => {
+  const old = await start();
+  await old.settle();
+  const volumes = [volumeOf(old), volumeOf(await start({ seed: 77 }))];
+  const key = await old.newKey('later');
+  await old.settle();
+  for (const places of volumes) {
+    const objects = copyOf(old.cluster.chunks.bucket);
+    const restored = await restore(old, objects, objects, { takeOver: true, places });
+    expect([(await restored.key(key))?.name, restored.report.withdrawn?.comparedUntilMs]).toEqual(['later', undefined]);
+  }
+});
+
+it('a backup is compared with the object store that it came from, which may be gone (M-I23)', async () => {
+  const old = await changedCluster(false);
+  const restoreWith = async (openOther: RestoreContext['openOther']) =>
+    restore(old, old.backups, new MemoryBucket(), { backup: 'first', places: { openOther } });
+  const stores = new Map([['s3://objects', restoreContext(old.objects, 0).from]]);
+  await expectWithdrawn(await restoreWith(async (name) => stores.get(name)), old);
+  const empty = await restoreWith(async () => restoreContext(new MemoryBucket(), 0).from);
+  expect([empty.report.problems, await empty.sessionCount('stays')]).toEqual([[], 0]);
+  const gone = await restoreWith(async () => Promise.reject(new ObjectStoreError('denied', 'no such bucket')));
+  expect(gone.report.problems).toEqual([expect.stringMatching(/s3:..objects cannot be read.*no such bucket/)]);
 });
 
 it('an exact restore revives everything, and any other without a newer state ends all sessions', async () => {

@@ -4,6 +4,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
+import type { Random } from '@shortlink/common/random.ts';
 import { clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
@@ -15,9 +16,9 @@ import { padNumber, padShard } from '../../../core/lifecycle/chunk-names.ts';
 import { shardStateKey } from '../../../core/statemachine/rows/keys.ts';
 import { servingStateOf } from '../../../core/statemachine/state/resharding-state.ts';
 import { decodeShardState } from '../../../core/statemachine/state/shard-state.ts';
+import type { ShardState } from '../../../core/statemachine/state/shard-state.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
-import type { Random } from '../../../ports/random.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { uploadRows } from '../../cold/object-store/upload-rows.ts';
 import { readReplicaRecord } from '../../storage/directory.ts';
@@ -63,9 +64,10 @@ export async function exportReplicas(context: ExportContext): Promise<void> {
     if (!(earlier instanceof Error) && (await firstDamage(context, earlier.replicas)) === undefined) return;
     await objects.delete(name, { timeoutMs: deleteTimeoutMs });
   }
-  const map = restorableMap(context.map, (shard) => context.backedUp.includes(shard) || isUsable(context, shard));
+  const isUsable = (shard: ShardId): boolean => usableState(context.reader, shard) !== undefined;
+  const map = restorableMap(context.map, (shard) => context.backedUp.includes(shard) || isUsable(shard));
   const replicas: SalvagedReplica[] = [];
-  for (const info of map.shards) if (isUsable(context, info.id)) replicas.push(await exportReplica(context, info));
+  for (const info of map.shards) if (isUsable(info.id)) replicas.push(await exportReplica(context, info));
   const damage = await firstDamage(context, replicas);
   if (damage !== undefined)
     throw new ObjectStoreError('invalid', `the object store returned different data for ${damage}`);
@@ -83,16 +85,17 @@ async function firstDamage(store: SalvageStore, replicas: readonly SalvagedRepli
   return undefined;
 }
 
-/** Returns false if the node has no replica of the shard, or one that is empty, incomplete or diverged. */
-function isUsable({ reader }: ExportContext, shard: ShardId): boolean {
+/** Returns undefined if the node has no replica of the shard, or one that is empty, incomplete or diverged. */
+export function usableState(reader: KvReader, shard: ShardId): ShardState | undefined {
   const record = readReplicaRecord(reader, shard);
-  if (record?.replicaId === undefined || record.diverged === true) return false;
+  if (record?.replicaId === undefined || record.diverged === true) return undefined;
   const row = defined(reader.get('state', shardStateKey({ shard, slot: record.slot })), 'state of a replica');
   const state = decodeShardState(row);
-  return state.appliedIndex > 0 && servingStateOf(state) !== 'filling';
+  return state.appliedIndex > 0 && servingStateOf(state) !== 'filling' ? state : undefined;
 }
 
-async function exportReplica(context: ExportContext, info: ShardInfo): Promise<SalvagedReplica> {
+/** Uploads the rows of a usable replica that are not in chunks. @throws ObjectStoreError */
+export async function exportReplica(context: ExportContext, info: ShardInfo): Promise<SalvagedReplica> {
   const { reader, clusterId, map } = context;
   const { slot } = defined(readReplicaRecord(reader, info.id), 'record of a replica');
   const snapshot = defined(ShardSnapshot.open(reader, { shard: info.id, slot }), 'rows of a replica');

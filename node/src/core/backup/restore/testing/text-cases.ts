@@ -85,7 +85,7 @@ function stateOf({ id, words }: Line): SourceState {
   };
 }
 
-function listingOf(name: Listing['name'], lines: readonly Line[]): Listing {
+function listingOf(name: string, lines: readonly Line[]): Listing {
   const markers = new Map<string, Marker>();
   for (const { id, words } of lines) {
     const by = words.get('superseded-by');

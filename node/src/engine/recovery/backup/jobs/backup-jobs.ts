@@ -219,7 +219,7 @@ export class BackupJobs {
   async #perform(run: JobRun): Promise<void> {
     const { kind, backup } = run.job;
     if (kind === 'verify') return verifyBackup(run, this.#ports.observer);
-    if (kind === 'create' && (await createBackup(run, this.#ports.policy)).isReplacement) this.#replacements.replaced();
+    if (kind === 'create' && (await createBackup(run, this.#ports)).isReplacement) this.#replacements.replaced();
     if (kind === 'delete') await deleteBackup(run);
     return pruneBackups(run, this.#ports.policy).catch((error: unknown) => {
       if (kind !== 'create' || !(error instanceof ObjectStoreError)) throw error;

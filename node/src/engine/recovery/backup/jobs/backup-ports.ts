@@ -28,6 +28,8 @@ export interface StoreCheck {
 
 export interface BackupPorts {
   readonly url: string;
+  /** The cluster's `objectStore.url`, which each backup records. */
+  readonly objectStoreUrl?: string | undefined;
   readonly policy: BackupPolicy;
   readonly record: BackupRecord;
   readonly observer: BackupObserver;

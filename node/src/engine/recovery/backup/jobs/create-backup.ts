@@ -9,9 +9,9 @@ import { isDoubtful } from '../../../../core/backup/backup-evidence.ts';
 import type { InspectedState } from '../../../../core/backup/backup-evidence.ts';
 import { entryOf, isInHistory } from '../../../../core/backup/backup-heads.ts';
 import { readProbeName } from '../../../../core/backup/backup-names.ts';
-import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
-import { documentVersion } from '../../../../core/backup/manifests.ts';
+import { documentVersion, objectStoreUrlLevel } from '../../../../core/backup/manifests.ts';
 import type { BackupManifest } from '../../../../core/backup/manifests.ts';
+import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import { isFuture } from '../../../../core/cluster/retention-hold.ts';
 import { clusterPrefix, nameInCluster } from '../../../../core/lifecycle/chunk-names.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
@@ -21,11 +21,13 @@ import { ObjectMissingError } from '../../../cold/object-store/object-source.ts'
 import { readBackupManifest } from '../catalog.ts';
 import { damageIn, damageOfBytes, rejectionOrThrow } from '../damage.ts';
 import { BackupError } from './backup-ports.ts';
-import type { JobRun } from './backup-ports.ts';
+import type { BackupPorts, JobRun } from './backup-ports.ts';
 import { backupSource } from './backup-source.ts';
 import { extendLocks } from './extend-locks.ts';
 import { inspectBackup } from './inspect-backup.ts';
 import { publish } from './publish-backup.ts';
+
+type BackupSettings = Pick<BackupPorts, 'policy' | 'objectStoreUrl'>;
 
 const call = { timeoutMs: 20_000 };
 
@@ -33,12 +35,15 @@ const call = { timeoutMs: 20_000 };
  * Returns whether the backup replaces a doubtful one.
  * @throws BackupError, ObjectStoreError, SupersededError, ServiceError
  */
-export async function createBackup(run: JobRun, policy: BackupPolicy): Promise<{ readonly isReplacement: boolean }> {
+export async function createBackup(
+  run: JobRun,
+  settings: BackupSettings,
+): Promise<{ readonly isReplacement: boolean }> {
   const { clusterId, job, target } = run;
   const saved = await run.save();
   const before = { ...saved, inspection: saved.last && (await inspectBackup(target, saved.last)) };
   if ((await readBackupManifest(target, job.backup)) instanceof ObjectMissingError)
-    await copyAndPublish(run, before, policy);
+    await copyAndPublish(run, before, settings);
   // If the manifest was just published, this read also verifies that it was stored correctly.
   const manifest = await readBackupManifest(target, job.backup);
   if (manifest instanceof Error)
@@ -65,7 +70,11 @@ export async function createBackup(run: JobRun, policy: BackupPolicy): Promise<{
   return { isReplacement };
 }
 
-async function copyAndPublish(run: JobRun, before: InspectedState, { keepMs }: BackupPolicy): Promise<void> {
+async function copyAndPublish(
+  run: JobRun,
+  before: InspectedState,
+  { policy, objectStoreUrl }: BackupSettings,
+): Promise<void> {
   const { context, clusterId, job } = run;
   const startedAtMs = context.clock.nowMs();
   const { map, shards } = await backupSource(run);
@@ -82,7 +91,8 @@ async function copyAndPublish(run: JobRun, before: InspectedState, { keepMs }: B
     name: job.backup,
     jobId: job.id,
     startedAtMs,
-    keepMs,
+    keepMs: policy.keepMs,
+    objectStoreUrl: levelOf(map) >= objectStoreUrlLevel ? objectStoreUrl : undefined,
     map,
     shards: shards.map((shard) => asBackedUp(shard, clusterId)),
     copiedBytes,

@@ -76,7 +76,7 @@ async function start(change: Partial<BackupJob> = {}) {
       if (update !== undefined) await node.backups.submit({ kind: 'create', backup: undefined }, call);
       return save(update);
     };
-    return during(cluster.chunks, createBackup({ ...run, context: node.context, save: saveAndSubmit }, policy));
+    return during(cluster.chunks, createBackup({ ...run, context: node.context, save: saveAndSubmit }, { policy }));
   }
   return { ...cluster, create, run, ports, jobs, work, requests: new BackupRequests(context, ports) };
 }
@@ -86,13 +86,13 @@ describe('a job', () => {
     const { backups, target, manifest, run } = await start();
     backups.corrupt(first, 50);
     expect(await inspectBackup(target, summaryOf(manifest))).toMatchObject({ result: 'damaged' });
-    await expect(createBackup(run, policy)).rejects.toThrow('shortlink backup delete first');
+    await expect(createBackup(run, { policy })).rejects.toThrow('shortlink backup delete first');
     await expect(verifyBackup(run, observer)).rejects.toThrow(`backup first is damaged: ${first}`);
   });
 
   test('neither adopts nor deletes the newest backup of another job', async () => {
     const { backups, run } = await start({ id: 99 });
-    await expect(createBackup(run, policy)).rejects.toThrow('backup first already exists');
+    await expect(createBackup(run, { policy })).rejects.toThrow('backup first already exists');
     await expect(deleteBackup(run)).rejects.toThrow('is always kept');
     expect(backups.head(first)).toBeDefined();
   });
@@ -100,7 +100,9 @@ describe('a job', () => {
   test('does not adopt the backup that a clone has made with the same job ID', async () => {
     const { run } = await start();
     await run.save((state) => ({ ...state, lineage: [{ branch: 'other', number: 1, id: 'other' }] }));
-    await expect(createBackup(run, policy)).rejects.toThrow('another copy of this cluster has created backup first');
+    await expect(createBackup(run, { policy })).rejects.toThrow(
+      'another copy of this cluster has created backup first',
+    );
   });
 
   test('does not report a deleted backup as damaged', async () => {
