@@ -37,7 +37,11 @@ export function raiseLevel(
     return rejected(state, 'cluster membership changed after the feature level check');
   // Assert only after the checks above, so that a command that has no effect cannot crash a replica.
   assert(to <= newestLevel, `the cluster was raised to level ${to}: this node needs ${releaseFor(to)}`);
-  const { clock = { recordedMs: Math.floor(state.timeMs) } } = map;
-  const next: ClusterMap = { ...map, version: mapVersionAt(to), level: to, ...(to >= clockLevel && { clock }) };
-  return changed(state, withHostsRetired(next), { kind: 'levelRaised', reason: `to ${to}: ${why}` });
+  return changed(state, atLevel(map, to, state.timeMs), { kind: 'levelRaised', reason: `to ${to}: ${why}` });
+}
+
+/** Returns the map at a higher level. `timeMs` is the cluster's time. */
+export function atLevel(map: ClusterMap, level: number, timeMs: number): ClusterMap {
+  const { clock = { recordedMs: Math.floor(timeMs) } } = map;
+  return withHostsRetired({ ...map, version: mapVersionAt(level), level, ...(level >= clockLevel && { clock }) });
 }

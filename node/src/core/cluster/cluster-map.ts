@@ -157,6 +157,15 @@ export interface Rebuilt {
   readonly count: number;
   /** True if the restore left its source running (`--copy`). */
   readonly isCopy?: boolean | undefined;
+  /** The states from which this cluster and its latest predecessors were restored. Stored from feature level 13. */
+  readonly sources?: readonly RestoredState[] | undefined;
+}
+
+/** Names the last state of a cluster, its state at a time, or its backup that started at that time. */
+export interface RestoredState {
+  readonly clusterId: ClusterId;
+  readonly atMs?: number | undefined;
+  readonly backup?: string | undefined;
 }
 
 /**

@@ -28,6 +28,7 @@ import type {
   Regions,
   ReplicaInfo,
   Resharding,
+  RestoredState,
   RetiredHost,
   RetiredShard,
   ShardInfo,
@@ -64,7 +65,18 @@ const isPolicy = hasFields<ClusterPolicy>({
   countsClicks: isOptional(isFlag),
   keepsExpiredLinks: isOptional(isFlag),
   aliasRecordRebuilds: isOptional(isCount),
-  rebuilt: isOptional(hasFields<Rebuilt>({ origin: isText, count: isCount, isCopy: isOptional(isFlag) })),
+  rebuilt: isOptional(
+    hasFields<Rebuilt>({
+      origin: isText,
+      count: isCount,
+      isCopy: isOptional(isFlag),
+      sources: isOptional(
+        isListOf(
+          hasFields<RestoredState>({ clusterId: isText, atMs: isOptional(isCount), backup: isOptional(isText) }),
+        ),
+      ),
+    }),
+  ),
 });
 
 const cacheDefinition = { name: isText, sizeBytes: isCount, database: isOptional(isCount) };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A restore keeps the feature level of its backup, and must retire hosts at any level. At the lowest levels, applying a
+// A restore may keep the feature level of its backup, and must retire hosts at any level. At the lowest levels, applying a
 // domain command drops `retiredHosts`. The restore therefore uses `hostsToRetire` there, which commands leave alone
 // until `raiseLevel` converts it.
 import { findDomain } from '@shortlink/common/links/domains.ts';

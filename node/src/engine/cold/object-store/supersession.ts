@@ -34,18 +34,6 @@ async function readMarker(objects: ObjectStore, clusterId: ClusterId, sha256Of: 
 }
 
 /**
- * Returns the cluster that superseded `clusterId`, `unknown` if the marker is damaged, or undefined if there is no
- * marker.
- */
-export async function supersededBy(
-  objects: ObjectStore,
-  clusterId: ClusterId,
-  sha256Of: Sha256Of,
-): Promise<ClusterId | undefined> {
-  return (await readMarker(objects, clusterId, sha256Of))?.by;
-}
-
-/**
  * Reads the markers of these clusters, and of those to which they lead. `onError` can convert the store's failure to read one.
  * @throws ObjectStoreError
  */
@@ -100,7 +88,7 @@ export class Supersession {
    * @throws ObjectStoreError
    */
   async recheck(clusterId: ClusterId): Promise<void> {
-    if ((await supersededBy(this.#objects, clusterId, this.#sha256Of)) !== undefined) return;
+    if ((await readMarker(this.#objects, clusterId, this.#sha256Of)) !== undefined) return;
     this.#message = undefined;
     this.#onChange();
   }
@@ -112,7 +100,7 @@ export class Supersession {
    */
   async assertNot(clusterId: ClusterId): Promise<void> {
     if (this.#message === undefined) {
-      const by = await supersededBy(this.#objects, clusterId, this.#sha256Of);
+      const by = (await readMarker(this.#objects, clusterId, this.#sha256Of))?.by;
       if (by === undefined) return;
       this.#message =
         `cluster ${clusterId} was superseded by cluster ${by}, which was restored in its place; this cluster ` +

@@ -9,16 +9,17 @@ import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
 import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
 import { hasLaterWrites, missingData, shardsOfBackup } from '../../../core/backup/restore/stored-state.ts';
 import type { StoredCluster, StoredShard } from '../../../core/backup/restore/stored-state.ts';
-import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import type { ClusterMap, RestoredState } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { isDamage } from '../../cold/object-store/object-source.ts';
+import { readBackupManifest } from '../backup/catalog.ts';
 import { irreparableDamage, isReplaced, placeInStore, withSpares } from './intact-copies.ts';
 import type { SourceStore } from './intact-copies.ts';
 import { VolumeReader } from './old-volume.ts';
 import type { VolumeState } from './old-volume.ts';
 import type { OpenSource } from './open-source.ts';
-import { assertSupported } from './read-backup.ts';
+import { assertSupported, readBackup } from './read-backup.ts';
 import { backupStoreOf, storeOf } from './read-inventory.ts';
 import { readLatest } from './read-salvage.ts';
 import type { StateRows } from './state-rows.ts';
@@ -33,6 +34,8 @@ export interface NewerState {
   readonly isDamaged: boolean;
   /** Returns its objects. Those that it shares with the restored state are read from there. */
   readonly rowsBeside: (restored: StateRows) => StateRows;
+  /** For a successor, the state from which it was restored. Only its differences from that state are its own decisions. */
+  readonly base?: NewerState | undefined;
 }
 
 export interface Comparison {
@@ -56,7 +59,6 @@ export class NewerStates {
   readonly #options: SourceOptions;
   /** The objects that an earlier call found intact. */
   readonly #verified = new Map<BackupStore['objects'], Set<string>>();
-
   readonly #volume = new VolumeReader();
 
   constructor(options: SourceOptions) {
@@ -90,8 +92,14 @@ export class NewerStates {
       const mayLackWrites = lastKnown.length > 0 || plan.hasUnseenSuccessor || onVolume?.volume?.isFinal === false;
       const isFinal = own.length > 0 && !mayLackWrites && states.every(({ isDamaged }) => !isDamaged);
       const countOf = ({ map }: NewerState): number => rebuiltOf(map).count;
+      const withBases: NewerState[] = [];
+      for (const state of states)
+        withBases.push({
+          ...state,
+          base: await unlessUnreadable(async () => this.#readBase(source, state.map, intact)),
+        });
       return {
-        states: states.toSorted((a, b) => countOf(a) - countOf(b) || a.map.epoch - b.map.epoch),
+        states: withBases.toSorted((a, b) => countOf(a) - countOf(b) || a.map.epoch - b.map.epoch),
         finalAtMs: isFinal ? Math.max(...intact.map(lastCheckpointMs)) : undefined,
       };
     });
@@ -117,6 +125,24 @@ export class NewerStates {
     );
     const store = withSpares(known?.store ?? context.to, places, context.chunkCopies);
     return { map, shards: volume.shards, problems: [], store, hasLaterRows, isNewer, volume };
+  }
+
+  /**
+   * Returns the state of the restored cluster from which a successor began. What the successor has inherited from there may
+   * be ignored only if a state that continues it is restored or compared.
+   */
+  async #readBase(
+    source: OpenSource,
+    successor: ClusterMap,
+    compared: readonly Candidate[],
+  ): Promise<NewerState | undefined> {
+    const { clusterId } = source.stored.map;
+    const origin = rebuiltOf(successor).sources?.find((one) => one.clusterId === clusterId);
+    const own = compared.filter(({ map }) => map.clusterId === clusterId);
+    const base = origin && (await readRestored(source, origin, own[0]?.store ?? source.context.from));
+    if (base === undefined || [source.stored, ...own].every((state) => hasLaterWrites(base, state))) return undefined;
+    const state = await this.#verify(source, base);
+    return state.isDamaged ? undefined : state;
   }
 
   async #verify({ context, stored, named }: OpenSource, candidate: Candidate): Promise<NewerState> {
@@ -169,6 +195,23 @@ function candidateOfBackup({ context, named }: OpenSource, manifest: BackupManif
     hasLaterRows: true,
     isNewer: true,
   };
+}
+
+/** Reads a state that was restored before. `store` has the checkpoints of its cluster. */
+async function readRestored(
+  source: OpenSource,
+  { clusterId, atMs, backup }: RestoredState,
+  store: SourceStore,
+): Promise<Candidate | undefined> {
+  if (backup === undefined) {
+    const context = { ...source.context, from: store, onProgress: () => {} };
+    const state = await (atMs === undefined ? readLatest(context, clusterId) : readBackup(context, clusterId, atMs));
+    return { ...state, store, hasLaterRows: true, isNewer: false };
+  }
+  const manifest = await readBackupManifest(backupStoreOf(source.context), backup);
+  const isSame =
+    !(manifest instanceof Error) && manifest.clusterId === clusterId && Math.floor(manifest.startedAtMs) === atMs;
+  return isSame ? candidateOfBackup(source, manifest) : undefined;
 }
 
 /** Returns a cluster's last state in an object store. */

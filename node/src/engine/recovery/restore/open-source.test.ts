@@ -264,10 +264,13 @@ it.each([undefined, 'first', 'second'])('retires the hosts of a shorter history 
 it.each([1, 8])('keeps the later hosts of a backup at level %i, without raising the level', async (level) => {
   const context = contextOf(new MemoryBucket(), await withOtherHistory([{ name: 'b.test', aliases: [] }]));
   const store = defined(context.backups, 'store');
-  const first = await readBackupManifest(store, 'first');
-  if (first instanceof Error) throw first;
-  await putDocument(store, backupManifestName('old'), { ...first, name: 'old', map: { ...first.map, level } });
-  const map = await readMap(context.from, (await restore(context, { backup: 'old' })).clusterId);
+  for (const name of ['first', 'second', 'other']) {
+    const manifest = await readBackupManifest(store, name);
+    if (manifest instanceof Error) throw manifest;
+    await store.objects.delete(backupManifestName(name), { timeoutMs: 1000 });
+    await putDocument(store, backupManifestName(name), { ...manifest, map: { ...manifest.map, level } });
+  }
+  const map = await readMap(context.from, (await restore(context, { backup: 'first' })).clusterId);
   expect(map?.hostsToRetire).toEqual([{ host: 'b.test', domain: 'b.test' }]);
   expect(map?.retiredHosts).toBeUndefined();
   expect(map?.level).toBe(level === 1 ? undefined : level);

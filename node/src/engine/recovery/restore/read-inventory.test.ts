@@ -87,7 +87,7 @@ describe('--backup latest', () => {
   it('can recognize a copy by its cluster map', async () => {
     const { platters } = await restore(source.backups, new MemoryBucket(), { backup: 'latest', copy: true });
     const map = readCachedMap(new FakeDisk(defined(platters[0], 'disk')));
-    expect(map?.policy.rebuilt).toEqual({ origin: source.clusterId, count: 1, isCopy: true });
+    expect(map?.policy.rebuilt).toMatchObject({ origin: source.clusterId, count: 1, isCopy: true });
   });
 });
 

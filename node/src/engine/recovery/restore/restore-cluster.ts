@@ -5,6 +5,7 @@
 import { assert, defined } from '@shortlink/common/assert.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { firstLevel } from '@shortlink/common/levels.ts';
+import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
 import { clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
@@ -12,7 +13,7 @@ import type { SourceOptions } from '../../../core/backup/restore/source-options.
 import type { StoredCluster, StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { withRestoredCaches } from '../../../core/cluster/apply-caches.ts';
 import { levelOf, mapVersionAt } from '../../../core/cluster/cluster-map.ts';
-import type { ClusterMap, ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
+import type { ClusterMap, ClusterPolicy, RestoredState } from '../../../core/cluster/cluster-map.ts';
 import { initializeWithRanges } from '../../../core/cluster/initialize.ts';
 import { emptyMetaState } from '../../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../../core/cluster/meta-state.ts';
@@ -24,6 +25,7 @@ import { countRestores, laterRevision } from './count-restores.ts';
 import { NewVolumes } from './new-volumes.ts';
 import { NewerStates } from './newer-states.ts';
 import { openSource, reopenSource } from './open-source.ts';
+import type { OpenSource } from './open-source.ts';
 import { readInventory } from './read-inventory.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { restoreShard, timeOf } from './restore-shard.ts';
@@ -33,6 +35,10 @@ import type { RestoreSummary } from './restore-summary.ts';
 import { stageShards } from './stage-shards.ts';
 import { claimCopy, markReplaced, stoppedAmong, supersedeSource } from './supersede.ts';
 import { findWithdrawals } from './withdrawals.ts';
+
+/** The feature level from which a map has `rebuilt.sources`. */
+const sourcesLevel = 13;
+const sourcesMax = 4;
 
 export interface RestoreOptions extends SourceOptions {
   /** Takes over the old cluster's objects without copying them. The old cluster must be permanently gone. */
@@ -114,9 +120,10 @@ export async function restoreCluster(given: RestoreContext, options: RestoreOpti
 
   // 5. Write each shard's rows to the new volumes, followed by what stays withdrawn.
   const { rebuilt, revision, problems } = await countRestores(source, clusterId);
+  const sources = levelOf(withdrawals.map) >= sourcesLevel ? sourcesAfter(source, options) : undefined;
   const { volumes, map, shards } = await writeVolumes(context, { ...stored, map: withdrawals.map }, options, {
     clusterId,
-    policy: { ...options.policy, rebuilt: copy ? { ...rebuilt, isCopy: true } : rebuilt },
+    policy: { ...options.policy, rebuilt: { ...rebuilt, ...(copy && { isCopy: true }), sources } },
     copyTo,
     damaged: source.damaged,
     usedRevision: Math.max(revision, await laterRevision(source, options)),
@@ -137,6 +144,13 @@ export async function restoreCluster(given: RestoreContext, options: RestoreOpti
     shards,
     problems: [...summary.problems, ...problems, ...left],
   };
+}
+
+/** A later restore needs these to tell the new cluster's own changes from what this restore has rolled back. */
+function sourcesAfter({ stored, named }: OpenSource, options: SourceOptions): readonly RestoredState[] {
+  const atMs = named?.startedAtMs ?? options.atMs;
+  const source = { clusterId: stored.map.clusterId, atMs: atMs && Math.floor(atMs), backup: named?.name };
+  return [...(rebuiltOf(stored.map).sources ?? []), source].slice(-sourcesMax);
 }
 
 interface NewCluster extends Omit<ShardTarget, 'info'> {
@@ -208,7 +222,7 @@ function newState(
   );
   const reason = `rebuilt from cluster ${from}`;
   const { state } = initializeWithRanges({ ...emptyMetaState, timeMs }, record, { ranges: map.shards, reason });
-  // Keep the old cluster's feature level, because rows and chunks may use that level's formats. If it is below the
+  // Keep the feature level, because rows and chunks may use that level's formats. If it is below the
   // minimum, the cluster raises it when it starts.
   const level = levelOf(map);
   if (state.map === undefined) return state;

@@ -1,121 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
-import { utf8 } from '@shortlink/common/bytes.ts';
+import { newestLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';
 import { FakeDisk } from '../../../../sim/disk/disk.ts';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
+import { backupManifestName } from '../../../core/backup/backup-names.ts';
 import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
 import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
-import { servicesOver, userPolicy } from '../../../servers/testing/api-fixture.ts';
+import { userPolicy } from '../../../servers/testing/api-fixture.ts';
 import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
 import { importVisits } from '../../../services/analytics/clicks/record/import-visits.ts';
 import { person } from '../../../services/analytics/clicks/testing/click-cluster.ts';
-import { takeVisit } from '../../../services/links/visit/visit-limits.ts';
 import { invitedAdmins } from '../../../services/people/deactivations.ts';
 import { migrateKeys } from '../../../services/people/key-migration.ts';
-import { newRecordStore } from '../../../services/records/records.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
-import { asServiceError } from '../../../services/shared/result-errors.ts';
-import type { ChunkClusterOptions } from '../../cold/testing/chunk-cluster.ts';
-import { linearizable, ReshardingCluster, splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
+import { putDocument } from '../../cold/object-store/documents.ts';
+import { linearizable, splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
 import { during } from '../../testing/large-messages.ts';
+import { readBackupManifest } from '../backup/catalog.ts';
 import { namesIn } from '../backup/testing/keys.ts';
+import { readMap } from './read-backup.ts';
 import { previewRestore } from './restore-cluster.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
+import { backupPolicy, contextOf, copyOf, restore, start, url } from './testing/restored-cluster.ts';
+import type { Started } from './testing/restored-cluster.ts';
 
-const dayMs = 86_400_000;
-const url = 'https://example.com/';
 const purgedUrl = 'https://example.com/personal-data';
 const passwordHash = 'hash';
-const backupPolicy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: dayMs };
-
-/** A cluster with its services, whose calls run while the cluster does. */
-async function start(options: Partial<ChunkClusterOptions> = {}) {
-  const backups = options.backups?.bucket ?? new MemoryBucket();
-  const cluster = await ReshardingCluster.start({
-    config: { maxHotBytes: 2 ** 30, eventsKeepMs: 90 * dayMs, historyMs: 30 * dayMs },
-    sealAfterBytes: 2 ** 30,
-    work: { window: { lengthMs: dayMs, graceMs: 0, sweepEveryMs: dayMs } },
-    backups: { bucket: backups, policy: backupPolicy },
-    ...options,
-  });
-  const { chunks } = cluster;
-  const services = servicesOver(cluster.dependencies, undefined, 90 * dayMs);
-  const run = async <T>(work: Promise<T>): Promise<T> => chunks.atRest(work);
-  const settle = async (durationMs = 2500): Promise<number> => {
-    const untilMs = chunks.cluster.nowMs + durationMs;
-    chunks.cluster.nowMs = untilMs - 2500;
-    await chunks.until('a checkpoint', () => chunks.cluster.nowMs > untilMs);
-    return chunks.cluster.nowMs;
-  };
-  const records = (kind: 'sharedReport' | 'webhook' | 'seriesHead' | 'clickRow' | 'linkPurge' | 'externalId') =>
-    newRecordStore(cluster.dependencies, { kind, encode: utf8, decode: (bytes) => Buffer.from(bytes).toString() });
-  return {
-    ...services,
-    cluster,
-    backups,
-    run,
-    settle,
-    records,
-    create: async (code: string, fields: { readonly url?: string; readonly maxVisits?: number } = {}) =>
-      run(services.links.create({ code, url, ...fields }, timeout)),
-    link: async (code: string) => run(services.links.get(code, linearizable).catch(asServiceError)),
-    visit: async (code: string) =>
-      run(takeVisit(cluster.dependencies, await run(services.links.get(code, linearizable)), timeout)),
-    newKey: async (name: string) =>
-      (await run(services.apiKeys.create({ name, role: 'admin', creatorId: name }, timeout))).key.id,
-    key: async (id: string) => run(services.apiKeys.find(id, linearizable)),
-    signIn: async (id: string) => run(services.sessions.create({ id, token: '', role: 'admin' }, timeout)),
-    sessionCount: async (id: string) => (await run(services.sessions.list([id], timeout))).length,
-    backUp: async (backup: string): Promise<void> => {
-      await during(chunks, cluster.node.backups.submit({ kind: 'create', backup }, timeout));
-      await chunks.until('the backup', () => namesIn(backups, `backups/${backup}`).length > 0);
-    },
-  };
-}
-
-type Started = Awaited<ReturnType<typeof start>>;
-
-function copyOf(bucket: MemoryBucket): MemoryBucket {
-  const copy = new MemoryBucket();
-  for (const name of namesIn(bucket))
-    copy.put(name, defined(bucket.get(name), name), bucket.head(name)?.modifiedMs ?? 0);
-  return copy;
-}
-
-function contextOf({ cluster }: Started, from: MemoryBucket, to: MemoryBucket, seed = 1) {
-  const target = restoreContext(to, cluster.chunks.cluster.nowMs, seed);
-  return from === to ? target : { ...target, from: restoreContext(from, 0).from };
-}
-
-let seed = 100;
-
-/** Restores into the object store `to`, and starts the result. */
-async function restore(
-  old: Started,
-  from: MemoryBucket,
-  to: MemoryBucket,
-  options: Partial<RestoreOptions> & { readonly places?: Partial<RestoreContext> },
-  settings: Partial<ChunkClusterOptions> = {},
-) {
-  const context = { ...contextOf(old, from, to, ++seed), ...options.places };
-  const { report, platters } = await restoreInMemory(context, 1, { historyMs: 30 * dayMs, ...options });
-  const restored = await start({ bucket: to, platters, seed, ...settings });
-  restored.cluster.chunks.cluster.nowMs = old.cluster.chunks.cluster.nowMs;
-  return { ...restored, report };
-}
 
 it('keeps the statistics of an erased owner erased, and counts later clicks', async () => {
   const old = await start();
   const visit = async ({ cluster, links, run }: Started, code: string, creatorId: string) => {
     const link = await run(links.create({ code, url, creatorId }, timeout));
     const visits = [{ visitor: person, atMs: cluster.chunks.cluster.nowMs, count: 1 }];
-    await run(importVisits(cluster.dependencies, link, visits, timeout));
+    await run(importVisits(cluster.dependencies, [{ link, visits }], timeout));
   };
   const totals = async ({ clicks, run }: Started) => {
     const queries = ['ann', 'bob'].map((creatorId) => ({ creatorId, currentLinks: false, interval: 'day' }) as const);
@@ -582,36 +505,23 @@ it('a purge that is carried over also erases the record of the external ID, in a
   expect(records).toMatchObject([{ value: expect.stringContaining('"kept"') }]);
 });
 
-it('a link that was purged does not return from a cluster that an exact restore has given it back to', async () => {
+it('a link from after a raise of the feature level can be taken from the trash', async () => {
   const old = await start();
-  const objects = old.cluster.chunks.bucket;
-  await old.create('a');
   await old.backUp('first');
-  await old.run(old.links.purge('a', timeout));
+  const store = restoreContext(old.backups, 0).from;
+  const first = await readBackupManifest(store, 'first');
+  if (first instanceof Error) throw first;
+  await putDocument(store, backupManifestName('old'), { ...first, map: { ...first.map, level: newestLevel - 1 } });
+  await old.create('flyer');
   await old.settle();
-  const exact = await restore(old, old.backups, objects, { backup: 'first', takeOver: true, exact: true });
-  await exact.run(exact.links.update('a', { url: purgedUrl }, timeout));
-  await exact.settle();
-  const restored = await restore(exact, objects, objects, { cluster: exact.report.from, again: true });
-  await expect(restored.run(restored.links.restore('a', timeout))).rejects.toMatchObject({ kind: 'gone' });
-});
-
-it('a second restore keeps what the first restored cluster withdrew, and the keys that it never had', async () => {
-  const old = await start();
-  const objects = old.cluster.chunks.bucket;
-  const [early] = [await old.newKey('early'), await old.create('a')];
-  await old.run(old.links.setBlocked('a', true, timeout));
-  await old.backUp('first');
-  await old.settle(60_000);
-  const [late] = [await old.newKey('late'), await old.create('b')];
-  await old.run(old.links.setBlocked('a', false, timeout));
-  await old.settle();
-  const mistaken = await restore(old, old.backups, objects, { backup: 'first', takeOver: true });
-  await mistaken.run(mistaken.apiKeys.delete(early, timeout));
-  await mistaken.settle();
-  const restored = await restore(mistaken, objects, objects, { cluster: mistaken.report.from, again: true });
-  expect([await restored.key(early), (await restored.key(late))?.name]).toEqual([undefined, 'late']);
-  for (const code of ['a', 'b']) expect(await restored.link(code)).toMatchObject({ url, disabled: false });
+  const options = { backup: 'old', takeOver: true };
+  for (const exact of [true, false]) {
+    const context = contextOf(old, old.backups, copyOf(old.cluster.chunks.bucket));
+    const { report } = await restoreInMemory(context, 1, { ...options, exact });
+    expect((await readMap(context.to, report.clusterId))?.level).toBe(exact ? newestLevel - 1 : newestLevel);
+  }
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, options);
+  expect(await restored.run(restored.links.restore('flyer', timeout))).toMatchObject({ url });
 });
 
 it('a restore keeps a later suspension, and the address that has replaced one that may be reused', async () => {

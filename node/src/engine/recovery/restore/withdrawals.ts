@@ -4,15 +4,15 @@
 // Access records are compared once, in memory. Links are compared as a stream, once for the summary and once for writing.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { minimumLevel } from '@shortlink/common/levels.ts';
 import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
 import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
+import { atLevel } from '../../../core/cluster/apply-level.ts';
 import { levelOf, shardOf } from '../../../core/cluster/cluster-map.ts';
 import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { lostHosts, withLostHosts } from './lost-hosts.ts';
 import type { LostHost } from './lost-hosts.ts';
 import { comparing } from './newer-states.ts';
-import type { Comparison } from './newer-states.ts';
+import type { Comparison, NewerState } from './newer-states.ts';
 import type { OpenSource } from './open-source.ts';
 import { timeOf } from './restore-shard.ts';
 import type { ShardTarget } from './restore-shard.ts';
@@ -39,7 +39,7 @@ export interface Withdrawals {
   /** Undefined if no newer state was read. */
   readonly hosts: readonly LostHost[] | undefined;
   readonly removedLinks: number;
-  /** The restored map, with the later bans and the retired hosts. */
+  /** The restored map, with the later bans, the retired hosts and the highest feature level. */
   readonly map: ClusterMap;
   readonly changesOf: ShardTarget['changesOf'];
 }
@@ -53,28 +53,30 @@ export async function findWithdrawals(
   copyTo: ClusterId | undefined,
   { states, finalAtMs }: Comparison,
 ): Promise<Withdrawals> {
-  const { map } = stored;
   if (options.exact === true)
-    return { withdrawn: undefined, hosts: undefined, removedLinks: 0, map, changesOf: () => [] };
+    return { withdrawn: undefined, hosts: undefined, removedLinks: 0, map: stored.map, changesOf: () => [] };
   const restored = rowsOfState(context, stored.shards, { copyTo, damaged });
   const maps = states.map((state) => state.map);
+  // What is taken from a newer state may be in the formats of that state's feature level.
+  const level = Math.max(...maps.map(levelOf));
+  const map =
+    level > levelOf(stored.map) ? atLevel(stored.map, level, Math.max(...stored.shards.map(timeOf))) : stored.map;
   const withRows = states.filter(({ hasLaterRows }) => hasLaterRows);
   const nowMs = Math.floor(context.clock.nowMs());
-  const comparison = { restored, newer: withRows.map((state) => state.rowsBeside(restored)), nowMs };
+  const newer = withRows.map((state) => state.rowsBeside(restored));
+  const comparison = { restored, newer, bases: withRows.map(({ base }) => base?.rowsBeside(restored)), nowMs };
   const sha256 = (bytes: Uint8Array): Uint8Array => context.from.codec.sha256Of(bytes);
   const access = await comparing(async () =>
     accessChanges({ ...comparison, endsAllSessions: finalAtMs === undefined, sha256 }),
   );
   const accessByShard = Map.groupBy(access, ({ id }) => shardOf(map, utf8(id))?.id);
-  // A link of a higher feature level may have attributes that the restored cluster must not store yet.
-  const hasSameFormats = maps.every((newer) => levelOf(newer) <= Math.max(levelOf(map), minimumLevel));
-  const trashMs = hasSameFormats ? (options.historyMs ?? 0) : 0;
+  const trashMs = options.historyMs ?? 0;
   const reusesCodes = options.policy?.reuseDeadCodes ?? map.policy.reuseDeadCodes;
   async function* changesOf(shard: StoredShard): AsyncGenerator<readonly Change[]> {
     yield accessByShard.get(shard.info.id) ?? [];
     yield* linkChanges({ ...comparison, shardTimeMs: timeOf(shard), trashMs, reusesCodes }, shard.info);
   }
-  const bans = laterBans(map, maps);
+  const bans = laterBans(map, states);
   const tally = new Tally();
   tally.add({ listed: bans.map((ban) => ({ kind: 'bans', item: banText(ban) })) });
   await comparing(async () => {
@@ -100,8 +102,10 @@ function banText({ kind, value }: Ban): string {
   return `${kind} ${value}`;
 }
 
-function laterBans(restored: ClusterMap, newer: readonly ClusterMap[]): readonly Ban[] {
-  const later = new Map(newer.flatMap(({ bans = [] }) => bans).map((ban) => [banText(ban), ban]));
+function laterBans(restored: ClusterMap, newer: readonly NewerState[]): readonly Ban[] {
+  const added = ({ map: { bans = [] }, base }: NewerState): readonly Ban[] =>
+    bans.filter((ban) => base?.map.bans?.some((old) => banText(old) === banText(ban)) !== true);
+  const later = new Map(newer.flatMap(added).map((ban) => [banText(ban), ban]));
   for (const ban of restored.bans ?? []) later.delete(banText(ban));
   return [...later.values()];
 }

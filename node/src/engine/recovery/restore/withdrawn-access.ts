@@ -8,6 +8,7 @@ import type { Role } from '@shortlink/common/people/roles.ts';
 import { bareIssuer, emailAddress, normalAddress, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
+import { withChanges } from '../../../core/backup/restore/with-changes.ts';
 import { readShape } from '../../../core/cluster/map-codec.ts';
 import { decodeLinkRow, linkIn } from '../../../core/links/rows/link-row.ts';
 import { afterPurge, decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
@@ -34,6 +35,8 @@ import type { StateRows } from './state-rows.ts';
 export interface AccessComparison {
   readonly restored: StateRows;
   readonly newer: readonly StateRows[];
+  /** For each newer state that a restore created, the state from which it began. */
+  readonly bases: readonly (StateRows | undefined)[];
   readonly endsAllSessions: boolean;
   readonly nowMs: number;
   readonly sha256: (bytes: Uint8Array) => Uint8Array;
@@ -137,7 +140,7 @@ const reports: Rule<Report> = {
 
 /** @throws ChunkCorruptError, ObjectMissingError, ObjectStoreError */
 export async function accessChanges(comparison: AccessComparison): Promise<readonly AccessChange[]> {
-  const histories = comparison.newer.map((rows) => new NewerHistory(comparison, rows));
+  const histories = comparison.newer.map((rows, i) => new NewerHistory(comparison, rows, comparison.bases[i]));
   const apply = async <T>(rule: Rule<T>): Promise<readonly AccessChange[]> =>
     histories.length === 0 ? [] : changesBy(rule, comparison, histories);
   return [
@@ -160,13 +163,15 @@ async function changesBy<T>(
   const results = new Map<string, Pick<Version<T>, 'value' | 'expiresAtMs'>>();
   for (const history of histories) {
     const state = await versionsIn(history.rows, table, shape);
+    const base = history.base && (await versionsIn(history.base, table, shape));
     for (const id of new Set([...restored.keys(), ...state.keys()])) {
       const own = restored.get(id);
       const newer = state.get(id);
       const isFinal = newer?.value !== undefined && rule.isFinal?.(newer.value) === true;
       if (newer !== undefined && newer.revision <= (own?.revision ?? 0) && !isFinal) continue;
       const current = (results.get(id) ?? own)?.value;
-      const value = rule.remaining(current, newer?.value, state);
+      const changed = base === undefined ? newer?.value : withChanges(current, base.get(id)?.value, newer?.value);
+      const value = rule.remaining(current, changed, state);
       if (value === current || (newer === undefined && !(await history.hasHad(id, current)))) continue;
       results.set(id, { value, expiresAtMs: newer?.expiresAtMs ?? own?.expiresAtMs });
     }
@@ -268,10 +273,12 @@ function lastingEventMs(row: Uint8Array, nowMs: number): number | undefined {
 
 class NewerHistory {
   readonly rows: StateRows;
+  readonly base: StateRows | undefined;
   readonly #comparison: AccessComparison;
   #forkedAtMs: number | undefined;
 
-  constructor(comparison: AccessComparison, rows: StateRows) {
+  constructor(comparison: AccessComparison, rows: StateRows, base: StateRows | undefined) {
+    this.base = base;
     this.#comparison = comparison;
     this.rows = rows;
   }
@@ -279,6 +286,8 @@ class NewerHistory {
   /** Returns whether a restored record is older than every write that this history is known to lack. */
   async hasHad(id: string, record: unknown): Promise<boolean> {
     if (this.rows.findLast(({ start }) => compareBytes(start, utf8(id)) <= 0)?.hasGaps === true) return false;
+    // A record that the base lacks too is no change, so it never gets here.
+    if (this.base !== undefined) return true;
     this.#forkedAtMs ??= await this.#firstMissingWriteMs();
     if (this.#forkedAtMs === Infinity) return true;
     return hasCreationTime(record) && record.createdAtMs + eventDelayMs < this.#forkedAtMs;

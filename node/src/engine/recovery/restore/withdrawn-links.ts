@@ -34,6 +34,8 @@ import type { AlignedRow, Span, StateRows } from './state-rows.ts';
 export interface LinkComparison {
   readonly restored: StateRows;
   readonly newer: readonly StateRows[];
+  /** For each newer state that a restore created, the state from which it began. */
+  readonly bases: readonly (StateRows | undefined)[];
   readonly nowMs: number;
   /** The time of the restored shard. */
   readonly shardTimeMs: number;
@@ -54,6 +56,8 @@ interface StoredLink {
   readonly visits: number;
   /** The revision of the purge marker, or 0. */
   readonly purgeRevision: Revision;
+  /** What the base of this state has under the code. */
+  readonly inherited?: StoredLink | undefined;
 }
 
 type PlaceOf = (table: (typeof tables)[number]) => RowPlace;
@@ -63,9 +67,11 @@ export async function* linkChanges(comparison: LinkComparison, shard: Span): Asy
   if (comparison.newer.length === 0) return;
   const states = [comparison.restored, ...comparison.newer];
   const purged = new Set<string>();
+  const bases = comparison.bases.filter((base) => base !== undefined);
   const owners = new Set<string>();
-  const isMarker = (_: unknown, i: number): boolean => tables[i % tables.length] === 'linkPurge';
-  for await (const rows of differingRows(states, tables, shard)) {
+  const isMarker = (_: unknown, i: number): boolean =>
+    i < states.length * tables.length && tables[i % tables.length] === 'linkPurge';
+  for await (const rows of differingRows([...states, ...bases], tables, shard)) {
     for (const { id, values } of rows) if (isErasedOwner(id, values.filter(isMarker))) owners.add(id);
     yield rows.flatMap((row) => changeOf(comparison, row, purged) ?? []);
   }
@@ -77,8 +83,12 @@ function changeOf(comparison: LinkComparison, { id, values }: AlignedRow, purged
   const stored = (state: number): StoredLink | undefined => storedLink(id, values.slice(state * tables.length));
   const placeOf: PlaceOf = (table) => ({ table, id, before: values[tables.indexOf(table)] });
   const restored = stored(0);
-  const newer = comparison.newer
-    .flatMap((_, i) => stored(i + 1) ?? [])
+  const bases = comparison.bases.filter((base) => base !== undefined);
+  const newer = comparison.bases
+    .flatMap((base, i) => {
+      const link = stored(i + 1);
+      return link ? { ...link, inherited: base && stored(1 + comparison.newer.length + bases.indexOf(base)) } : [];
+    })
     .toSorted((a, b) => revisionOf(a.row) - revisionOf(b.row));
   const last = newer.at(-1);
   if (last === undefined) return undefined;
@@ -154,8 +164,12 @@ function restricted(placeOf: PlaceOf, restored: StoredLink, newer: readonly Stor
   const { row, link } = restored;
   // Another history may still have a block or a password that the restored one has removed.
   const later = newer.filter((one) => revisionOf(one.row) > revisionOf(row));
-  const blocking = isBlocked(row) ? undefined : later.findLast((one) => isBlocked(one.row));
-  const passwordHash = later.findLast((one) => one.link?.passwordHash !== undefined)?.link?.passwordHash;
+  const hasBlocked = (one: StoredLink): boolean =>
+    isBlocked(one.row) && !(one.inherited && isBlocked(one.inherited.row));
+  const hasSetPassword = (one: StoredLink): boolean =>
+    one.link?.passwordHash !== undefined && one.link.passwordHash !== one.inherited?.link?.passwordHash;
+  const blocking = isBlocked(row) ? undefined : later.findLast(hasBlocked);
+  const passwordHash = later.findLast(hasSetPassword)?.link?.passwordHash;
   const hasNewPassword = link !== undefined && passwordHash !== undefined && passwordHash !== link.passwordHash;
   const visits = Math.max(...newer.map((one) => one.visits));
   const hasNewVisits = link?.maxVisits !== undefined && visits > restored.visits;

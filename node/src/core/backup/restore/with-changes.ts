@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// Applies the difference between two versions of a JSON record to a third one, as a three-way merge does.
+
+/** Returns `value` with the changes that lead from `before` to `after`. Undefined stands for an absent record or field. */
+export function withChanges<T>(value: T | undefined, before: T | undefined, after: T | undefined): T | undefined {
+  return merge(value, before, after) as T | undefined;
+}
+
+function merge(value: unknown, before: unknown, after: unknown): unknown {
+  if (JSON.stringify(before) === JSON.stringify(after)) return value;
+  if (isList(value) && isList(before) && isList(after)) {
+    const kept = value.filter((entry) => after.includes(entry) || !before.includes(entry));
+    return [...kept, ...after.filter((entry) => !before.includes(entry) && !kept.includes(entry))];
+  }
+  if (!isRecord(value) || !isRecord(before) || !isRecord(after)) return after;
+  const names = Object.keys({ ...value, ...before, ...after });
+  return Object.fromEntries(names.map((name) => [name, merge(value[name], before[name], after[name])]));
+}
+
+/** A list of texts is treated as a set, such as the members of a team. */
+function isList(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((entry) => typeof entry === 'string');
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
