@@ -148,4 +148,25 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     step: 'The metric `shortlink_node_writable`',
     interfaces: ['metrics > shortlink_node_writable > was removed'],
   },
+  {
+    step: 'reject a team or person that does not exist',
+    histories: [
+      {
+        pattern: /^transfer(?:Link|All): (?:transferLink|shortlink link transfer)\(.*\) status: \d+ → (?:422|2)$/,
+        after: /deleteTeam/,
+        diverges: true,
+        example: 'createLink; deleteTeam; transferLink',
+      },
+    ],
+  },
+  {
+    step: 'covers all of their creator IDs in the API too',
+    histories: [
+      {
+        pattern: /^banPerson: putBan\(.*\) value: "[^"]+@[^"]+" → "user:\w+"$/,
+        diverges: true,
+        example: 'invite; banPerson by=address',
+      },
+    ],
+  },
 ];

@@ -85,4 +85,4 @@ export const ownerWarnings = z.array(z.string()).optional().describe('Why an own
 export const filterWarnings = z
   .array(z.string())
   .optional()
-  .describe('What to know about the selection, such as that an owner is an address.');
+  .describe('What to know about the selection, such as that a person’s address has links of its own.');

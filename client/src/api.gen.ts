@@ -132,14 +132,14 @@ export interface Methods {
   readonly putBan: (input: {
     /** What is banned: a destination host, or the owner of links. */
     readonly kind: "host" | "owner";
-    /** A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person. */
+    /** A host, a pattern such as `*.example.com`, or the name of an owner. A person’s address or ID stands for all of their creator IDs. */
     readonly value: string;
   }, options?: CallOptions) => Promise<Ban>;
   /** Lift a ban. */
   readonly deleteBan: (input: {
     /** What is banned: a destination host, or the owner of links. */
     readonly kind: "host" | "owner";
-    /** A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person. */
+    /** A host, a pattern such as `*.example.com`, or the name of an owner. A person’s address or ID stands for all of their creator IDs. */
     readonly value: string;
   }, options?: CallOptions) => Promise<void>;
   /** Block or unblock the links of an owner or a destination host. Scans some of the live, expired and deleted links. Repeat the request with `nextCursor` until that is absent. A URL stands for its whole host, so use `dryRun` first. Unblocking skips links that were blocked individually, and those that a ban or a host list rejects. */
@@ -172,7 +172,7 @@ export interface Methods {
   readonly fetchTitle: (input: {
     readonly body: Loose<TitleRequest>;
   }, options?: CallOptions) => Promise<FetchedTitle>;
-  /** List domains. */
+  /** List domains. A caller who is limited to one owner gets only the domains that accept the links of that owner or its teams, and no retired hosts. */
   readonly listDomains: (input?: Record<string, never>, options?: CallOptions) => Promise<DomainList>;
   /** Add a domain, or replace its settings. Links of the default domain no longer resolve on the hosts of another domain. Naming a former, shared or retired host releases it, with a warning. If `primaryHost`, `creators`, `reservedCodes`, `caseInsensitive` or `previewPage` is omitted, it keeps its value. */
   readonly putDomain: (input: {
@@ -463,6 +463,8 @@ export interface Methods {
     readonly tag?: string | undefined;
     /** Only reports of this campaign. */
     readonly utmCampaign?: string | undefined;
+    /** Only reports that are limited to this owner. */
+    readonly creatorId?: string | undefined;
     /** Also return the tokens of the reports that the caller created and may still share. */
     readonly includeTokens?: boolean | undefined;
     /** Maximum page size. */
@@ -932,7 +934,7 @@ export interface Methods {
     readonly kind?: ReadonlyArray<"person" | "team" | "apiKey"> | undefined;
     /** Return names without candidates unchecked, which is faster. */
     readonly skipUnknown?: boolean | undefined;
-    /** Preview a ban of the names, which are creator IDs of one owner. Only for administrators and auditors. */
+    /** Preview a ban of the first name. Only for administrators and auditors. */
     readonly banScope?: boolean | undefined;
   }, options?: CallOptions) => Promise<OwnerMatches>;
   /** Merge another user or an address into a user. Moves links, teams, domain permissions, keys, shared reports and bans. Repeat the request with `nextCursor` until that is absent, and start again after a failure. A merge cannot be undone, so use `dryRun` first. */
@@ -1404,7 +1406,7 @@ export interface BackupStatus {
 export interface Ban {
   /** What is banned: a destination host, or the owner of links. */
   readonly kind: "host" | "owner";
-  /** A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person. */
+  /** A host, a pattern such as `*.example.com`, or the name of an owner. A person’s address or ID stands for all of their creator IDs. */
   readonly value: string;
   /** The person’s other creator IDs. Like the next fields, only in the response to a ban. */
   readonly alsoBanned?: ReadonlyArray<string>;
@@ -1419,6 +1421,8 @@ export interface BanList {
 }
 
 export interface BanScope {
+  /** The creator ID of the owner whom the name selects. */
+  readonly value?: string;
   /** The further creator IDs to ban or lift. */
   readonly spellings: ReadonlyArray<string>;
   /** The unbanned creator IDs at the same address, which may be someone else’s. */
@@ -1730,7 +1734,7 @@ export interface ClickExportPage {
   /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
   readonly truncated?: boolean;
   readonly nextCursor?: string;
-  /** What to know about the selection, such as that an owner is an address. */
+  /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
   /** Why a node holds recent clicks in memory. The rows lack them. */
   readonly clicksHeld?: string;
@@ -1826,7 +1830,7 @@ export interface ClickStats {
   readonly coverage?: ClickCoverage;
   /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. importsOmitted: the all-time total may lack imported clicks, because the search index is incomplete or disabled. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "importsOmitted" | "topLinksIncomplete">;
-  /** What to know about the selection, such as that an owner is an address. */
+  /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
@@ -2232,7 +2236,7 @@ export interface EventPage {
   readonly more: boolean;
   /** Whether unread events may have expired since the given cursor was returned. */
   readonly missed: boolean;
-  /** What to know about the selection, such as that an owner is an address. */
+  /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -2260,7 +2264,7 @@ export interface ExportPage {
   /** The hosts in the short URLs of renamed domains, by domain name. */
   readonly primaryHosts?: Readonly<Record<string, string>>;
   readonly nextCursor?: string;
-  /** What to know about the selection, such as that an owner is an address. */
+  /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -3063,7 +3067,7 @@ export interface MatchingLink {
 export interface MatchingLinks {
   /** What is banned: a destination host, or the owner of links. */
   readonly kind: "host" | "owner";
-  /** A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person. */
+  /** A host, a pattern such as `*.example.com`, or the name of an owner. A person’s address or ID stands for all of their creator IDs. */
   readonly value: string;
   /** False unblocks. The default is true. */
   readonly blocked?: boolean;
@@ -3386,6 +3390,10 @@ export interface OwnerMatch {
   readonly label?: string;
   /** Why the name probably does not identify the intended owner. */
   readonly problem?: string;
+  /** The owner that the name selects in a transfer, followed by that owner’s further creator IDs. */
+  readonly creatorIds?: ReadonlyArray<string>;
+  /** Why a transfer would reject the name. */
+  readonly rejection?: string;
   /** Whether there are candidates. */
   readonly known: boolean;
   /** The owners that have this ID, name or address. */
@@ -3732,7 +3740,7 @@ export interface SearchPage {
   readonly omitNew?: boolean;
   /** With unusedSince, why links that may be unused were omitted. If only links with undated clicks were, complete stays true. */
   readonly unusedCaveat?: string;
-  /** What to know about the selection, such as that an owner is an address. */
+  /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -3941,7 +3949,7 @@ export interface SharedReportChanges {
 export interface SharedReportPage {
   readonly reports: ReadonlyArray<SharedReport>;
   readonly nextCursor?: string;
-  /** What to know about the selection, such as that an owner is an address. */
+  /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
 }
 
@@ -3991,7 +3999,7 @@ export interface SharedStats {
   readonly topLinks?: ReadonlyArray<TopLink>;
   /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. importsOmitted: the all-time total may lack imported clicks, because the search index is incomplete or disabled. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "importsOmitted" | "topLinksIncomplete">;
-  /** What to know about the selection, such as that an owner is an address. */
+  /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
   /** Whether this node counts clicks; see the clicks.enabled option. */
   readonly counting: boolean;
@@ -4101,7 +4109,7 @@ export interface TagList {
   readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
-  /** What to know about the selection, such as that an owner is an address. */
+  /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
 }
 

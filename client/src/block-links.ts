@@ -18,14 +18,8 @@ export interface BlockResult {
   readonly unconfirmed: readonly MatchingLink[];
   readonly kept: number;
   readonly domains: readonly string[];
-  /** Names the aliases of the blocked links. Absent if there are none. */
-  readonly warnings?: readonly string[];
-}
-
-/** The results of several bans, combined. */
-export interface BansResult extends Omit<BlockResult, 'value'> {
-  /** The bans with their canonical values. */
-  readonly bans: readonly Ban[];
+  /** Names the aliases of the blocked links. */
+  readonly warnings: readonly string[];
 }
 
 /** Twice the default interval of the heartbeats with which nodes learn of a ban. */
@@ -51,42 +45,8 @@ export async function blockLinks(
     onProgress?.(all.codes.length);
     cursor = page.nextCursor;
     if (cursor === undefined)
-      return { ...all, value: page.value ?? scan.value, domains: page.domains ?? [], ...distinct(warnings) };
+      return { ...all, value: page.value ?? scan.value, domains: page.domains ?? [], warnings: [...new Set(warnings)] };
   }
-}
-
-/** Runs `blockLinks` for each ban in turn. `firstPage` belongs to the first ban. */
-export async function blockLinksOfBans(
-  api: Methods,
-  bans: readonly Ban[],
-  { firstPage, onProgress, ...request }: Omit<BlockAll, keyof Ban>,
-): Promise<BansResult> {
-  const results: (Ban & BlockResult)[] = [];
-  for (const { kind, value } of bans) {
-    const before = results.reduce((sum, { codes }) => sum + codes.length, 0);
-    const result = await blockLinks(api, {
-      ...request,
-      kind,
-      value,
-      firstPage: results.length === 0 ? firstPage : undefined,
-      onProgress: (count) => onProgress?.(before + count),
-    });
-    // The node resolves the former ID of a merged person to the current one, so two bans can match the same links.
-    if (!results.some((earlier) => earlier.value === result.value)) results.push({ kind, ...result });
-  }
-  return {
-    bans: results.map(({ kind, value }) => ({ kind, value })),
-    codes: results.flatMap(({ codes }) => codes),
-    examples: results.flatMap(({ examples }) => examples),
-    unconfirmed: results.flatMap(({ unconfirmed }) => unconfirmed),
-    kept: results.reduce((sum, { kept }) => sum + kept, 0),
-    domains: results.flatMap(({ domains }) => domains),
-    ...distinct(results.flatMap(({ warnings = [] }) => warnings)),
-  };
-}
-
-function distinct(warnings: readonly string[]): Pick<BlockResult, 'warnings'> {
-  return warnings.length === 0 ? {} : { warnings: [...new Set(warnings)] };
 }
 
 /** Whether the value of a host ban is the URL of one page. The ban covers the whole host nevertheless. */

@@ -57,7 +57,7 @@ export async function transferWithUndo(
   to: string,
 ): Promise<{ readonly warnings: readonly string[]; readonly undo: () => Promise<undefined> }> {
   const link = await api.transferLink({ body: { code, creatorId: to, ifCreatorId: from } });
-  const back = { creatorId: from, ifCreatorId: to };
+  const back = { creatorId: from, ifCreatorId: link.creatorId };
   const undo = async (): Promise<undefined> => {
     const isAlias = isAliasUrl(link.url);
     if (!isAlias) await api.transferLink({ body: { ...back, code, withAliases: false } });

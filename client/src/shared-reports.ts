@@ -4,16 +4,18 @@ import type { CreatedSharedReport, Methods, ReportDomains, SharedReport } from '
 import { defaultDomain } from './codes.ts';
 
 interface ReportQuery extends Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign', string | undefined>>> {
+  /** Only the reports that are limited to this owner. */
+  readonly owner?: string | undefined;
   readonly includeTokens?: boolean | undefined;
 }
 
 /** Returns the shared reports of a subject, or all that the caller can see. */
 export async function allSharedReports(
   api: Methods,
-  { code, tag, utmCampaign, includeTokens }: ReportQuery = {},
+  { code, tag, utmCampaign, owner, includeTokens }: ReportQuery = {},
   options?: { readonly signal: AbortSignal },
 ): Promise<readonly SharedReport[]> {
-  const query = { code, tag, utmCampaign, includeTokens };
+  const query = { code, tag, utmCampaign, creatorId: owner, includeTokens };
   const pages = await allPages(async (cursor) => api.listSharedReports({ ...query, cursor }, options));
   return pages.flatMap(({ reports }) => reports);
 }

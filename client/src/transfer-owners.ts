@@ -15,6 +15,8 @@ export interface OwnersPreview extends TransferPreview {
 }
 
 interface OwnersTransfer extends Pick<TransferAll, 'to' | 'isGone'> {
+  /** The creator ID that `to` selects, if that is another name. */
+  readonly toId?: string;
   readonly movesReports: boolean;
   readonly onProgress: (transferred: number) => void;
   /** Receives warnings about the aliases of the transferred links that have other owners. */
@@ -42,7 +44,7 @@ export async function previewOwners(
 export async function transferOwners(
   api: Methods,
   owners: readonly string[],
-  { to, isGone, movesReports, onProgress, onAliases }: OwnersTransfer,
+  { to, toId = to, isGone, movesReports, onProgress, onAliases }: OwnersTransfer,
 ): Promise<OwnersResult> {
   const links = noProgress();
   const codes = new Set<string>();
@@ -59,7 +61,7 @@ export async function transferOwners(
     links.removed = links.removed.concat(part.removed);
     links.failures = links.failures.concat(part.failures);
   }
-  if (codes.size > 0) onAliases(await remainingAliases(api, codes, to));
+  if (codes.size > 0) onAliases(await remainingAliases(api, codes, toId));
   const affected = await affectedReports(api, owners, links);
   const movedReports: string[] = [];
   const problems: string[] = [];

@@ -39,3 +39,29 @@ test('an email address is banned and unbanned in all of its spellings', async ()
   expect((await site.api.listBans()).bans.map(({ value }) => value)).toEqual(['steve@example.com']);
   expect(await visits()).not.toContain(404);
 });
+
+test('the preview for a merged person counts each link once, in one scan', async () => {
+  const ids: string[] = [];
+  for (const name of ['old', 'new']) {
+    const { userId } = await site.api.inviteUser({ body: { email: `${name}@example.com`, role: 'member' } });
+    await site.api.createLink({ body: { code: `${name}-link`, url: 'https://example.com/', creatorId: userId } });
+    ids.push(userId);
+  }
+  const [from = '', id = ''] = ids;
+  await site.api.mergeUser({ id, body: { from } });
+  const page = await site.open('/bans');
+  await signIn(page, adminToken);
+  const scans: unknown[] = [];
+  page.on('request', (request) => {
+    if (request.url().endsWith(':blockMatching')) scans.push(request.postDataJSON());
+  });
+  await press(page, 'New ban');
+  await field(page, 'Kind').selectOption('Owner');
+  await field(page, 'Owner').selectOption({ label: 'Another creator ID…' });
+  await page.getByRole('dialog').getByRole('textbox').fill(`user:${from}`);
+  await press(page, 'Review');
+  await expectText(page, /^Blocks 2 links of new[^,]*, and rejects new ones/);
+  expect(scans).toEqual([{ kind: 'owner', value: `user:${from}`, dryRun: true }]);
+  await press(page, 'Ban and block 2 links');
+  await expectText(page, 'Added the ban, and blocked 2 links');
+});

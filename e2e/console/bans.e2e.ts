@@ -53,7 +53,8 @@ test('an administrator restricts a domain', async () => {
   await field(page, 'Other owners').fill('Sales, ci bot');
   await field(page, 'Reserved codes').fill('Login admin');
   await press(page, 'Save');
-  await capture(page, 'domain-restrictions', '"ci bot" matches no person');
+  await capture(page, 'domain-restrictions', 'for the team, specify team:sales');
+  await field(page, 'Other owners').fill('team:sales, ci bot');
   await press(page, 'Save');
   await expectText(page, /^Restricted$/);
   const restrictions = { creators: ['team:marketing', 'team:sales', 'ci bot'], reservedCodes: ['login', 'admin'] };

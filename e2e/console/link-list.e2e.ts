@@ -183,8 +183,6 @@ test('filters by owner, transfers the matching links and undoes the transfer', a
   await field(page, 'New owner').selectOption('Another creator ID…');
   await field(page, 'New owner: creator ID').fill('heir');
   await page.keyboard.press('Enter');
-  await expectText(page, '"heir" matches no person, team or API key');
-  await page.keyboard.press('Enter');
   await expectText(page, 'Transferred 2 links to heir');
   await expectText(page, 'No matching links');
   await press(page, 'Undo');

@@ -36,8 +36,6 @@ test.each(['Replace', 'Disable', 'Delete', 'Transfer'])(
       await field(page, 'New owner').selectOption('Another creator ID…');
       await field(page, 'New owner: creator ID').fill('bob');
       await page.keyboard.press('Enter');
-      await expectText(page, 'submit again');
-      await page.keyboard.press('Enter');
     }
     await expectText(page, /2 links, including .* may have changed/);
     await page.unrouteAll();

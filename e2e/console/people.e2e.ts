@@ -144,7 +144,7 @@ test(
     await field(eve, 'New owner: creator ID').fill('rob@example.com');
     for (let i = 0; i < 2; i++) {
       await press(eve, 'Transfer');
-      await expectText(eve, 'They must first sign in, or be invited');
+      await expectText(eve, 'they must first sign in, or be invited');
     }
     await field(eve, 'New owner').selectOption({ label: 'Bob Okafor (bob@example.com)' });
     await press(eve, 'Transfer');

@@ -72,7 +72,7 @@ test(
     const [ann, root] = [await signIn('ann'), await signIn('root')];
     const creatorId = `user:${(await api.listUsers()).users.find(({ name }) => name === 'Ann Lee')?.id}`;
     for (const code of ['plan', 'notes']) await api.createLink({ body: { url, code, creatorId } });
-    await api.createLink({ body: { url, code: 'old', creatorId: 'team:growth' } });
+    await api.importLinks({ body: { links: [{ url, code: 'old', creatorId: 'team:growth' }] } });
 
     await navigate(root, 'Teams');
     await press(root, 'New team');

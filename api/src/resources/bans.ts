@@ -12,7 +12,7 @@ const fields = {
     .string()
     .max(8192)
     .describe(
-      'A host, a pattern such as `*.example.com`, a creator ID, or `person:ADDRESS` or `person:ID` for all creator IDs of a person.',
+      'A host, a pattern such as `*.example.com`, or the name of an owner. A person’s address or ID stands for all of their creator IDs.',
     ),
 };
 const ban = z

@@ -69,6 +69,8 @@ export const domainOperations = {
     path: '/api/v1/domains',
     tag: 'links',
     summary: 'List domains',
+    description:
+      'A caller who is limited to one owner gets only the domains that accept the links of that owner or its teams, and no retired hosts.',
     response: {
       status: 200,
       description: 'The default domain, then the others by name.',

@@ -27,6 +27,11 @@ const ownerMatch = z
     creatorId: z.string().describe('The creator ID to use. It equals `name` unless `label` is set.'),
     label: z.string().optional().describe('Describes the owner that replaced the name.'),
     problem: z.string().optional().describe('Why the name probably does not identify the intended owner.'),
+    creatorIds: z
+      .array(z.string())
+      .optional()
+      .describe('The owner that the name selects in a transfer, followed by that owner’s further creator IDs.'),
+    rejection: z.string().optional().describe('Why a transfer would reject the name.'),
     known: z.boolean().describe('Whether there are candidates.'),
     candidates: z
       .array(
@@ -52,6 +57,7 @@ const ownerMatch = z
 
 const banScope = z
   .object({
+    value: z.string().optional().describe('The creator ID of the owner whom the name selects.'),
     spellings: z.array(z.string()).describe('The further creator IDs to ban or lift.'),
     uncovered: z
       .array(z.string())
@@ -81,9 +87,7 @@ export const ownerOperations = {
       banScope: z
         .boolean()
         .default(false)
-        .describe(
-          'Preview a ban of the names, which are creator IDs of one owner. Only for administrators and auditors.',
-        ),
+        .describe('Preview a ban of the first name. Only for administrators and auditors.'),
     },
     response: {
       status: 200,

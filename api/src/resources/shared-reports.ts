@@ -189,6 +189,11 @@ export const sharedReportOperations = {
       code: code.describe('Only reports of this link.'),
       tag: tag.describe('Only reports of this tag.'),
       utmCampaign: campaign.describe('Only reports of this campaign.'),
+      creatorId: z
+        .string()
+        .max(limits.creatorIdMaxBytes)
+        .optional()
+        .describe('Only reports that are limited to this owner.'),
       includeTokens: z
         .boolean()
         .optional()

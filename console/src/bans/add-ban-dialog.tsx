@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { BlockAll } from '@shortlink/client/block-links.ts';
-import { addBan, blockLinksOfBans, namesPage } from '@shortlink/client/block-links.ts';
-import { findBanScope, remainingAfterBans } from '@shortlink/client/owners.ts';
+import { addBan, blockLinks, namesPage } from '@shortlink/client/block-links.ts';
+import { findBanScope } from '@shortlink/client/owners.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
 import { useOwnerNames } from '../owners/owner-names.ts';
 import { OwnerPicker } from '../owners/owner-picker.tsx';
 import { useOwners } from '../owners/use-owners.ts';
-import { useTypedOwners } from '../owners/use-typed-owners.ts';
 import { api } from '../state/api.ts';
 import { plural } from '../text/format.ts';
 import { Dialog } from '../ui/dialog.tsx';
@@ -34,7 +33,6 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
   const [blocks, setBlocks] = useState(true);
   const [reviewed, setReviewed] = useState<Pick<ReviewProps, 'ban' | 'firstPage' | 'related'>>();
   const owners = useOwners();
-  const idsOf = useTypedOwners([], undefined, { acceptsAnyAddress: true });
   const setValue = (value: string): void => setBan({ ...ban, value });
   const run = async (): Promise<void> => {
     const text = ban.value.trim();
@@ -42,9 +40,8 @@ export function AddBanDialog({ onClose }: { readonly onClose: () => void }): VNo
     // The first page of a dry run validates the host, and returns its canonical form.
     const firstPage =
       ban.kind === 'host' ? await api.blockMatchingLinks({ body: { ...ban, dryRun: true } }) : undefined;
-    const [value = text] = firstPage === undefined ? await idsOf([text]) : [firstPage.value];
-    const related = ban.kind === 'owner' ? await findBanScope(api, [value]) : undefined;
-    setReviewed({ ban: { ...ban, value }, firstPage, related });
+    const related = ban.kind === 'owner' ? await findBanScope(api, text) : undefined;
+    setReviewed({ ban: { ...ban, value: firstPage?.value ?? text }, firstPage, related });
   };
   if (reviewed !== undefined)
     return <ReviewDialog {...reviewed} blocks={blocks} isFromPage={namesPage(ban)} onClose={onClose} />;
@@ -80,15 +77,14 @@ interface ReviewProps {
 function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: ReviewProps): VNode {
   const [done, setDone] = useState(0);
   const nameOf = useOwnerNames();
-  const name = ban.kind === 'host' ? ban.value : nameOf(ban.value);
+  const name = ban.kind === 'host' ? ban.value : nameOf(related?.value ?? ban.value);
   const { spellings = [], uncovered = [] } = related ?? {};
   const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${[name, ...spellings].join(' and ')}`;
-  const bans = [ban.value, ...spellings].map((value) => ({ kind: ban.kind, value }));
-  const preview = usePreview(async (signal) => blockLinksOfBans(api, bans, { dryRun: true, firstPage, signal }));
+  const preview = usePreview(async (signal) => blockLinks(api, { ...ban, dryRun: true, firstPage, signal }));
   const count = preview.data?.codes.length ?? 0;
   const run = async (): Promise<void> => {
-    const remaining = remainingAfterBans(await Promise.all(bans.map(async (one) => addBan(api, one))));
-    const { codes = [], warnings = [] } = blocks ? await blockLinksOfBans(api, bans, { onProgress: setDone }) : {};
+    const remaining = ((await addBan(api, ban)).remainingAccess ?? []).map(({ message }) => message);
+    const { codes = [], warnings = [] } = blocks ? await blockLinks(api, { ...ban, onProgress: setDone }) : {};
     const added = `Added the ban${codes.length > 0 ? `, and blocked ${plural(codes.length, 'link')}` : ''}`;
     const text =
       [added, ...warnings.slice(0, shownWarningsMax)].join('; ') +

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lifts a ban, and optionally reverts its blocks. A block with an unknown cause is reverted only if it is selected.
 import type { Api } from '@shortlink/client';
-import { blockLinksOfBans } from '@shortlink/client/block-links.ts';
+import { blockLinks } from '@shortlink/client/block-links.ts';
 import { tryEach } from '@shortlink/client/each-item.ts';
 import { findBanScope } from '@shortlink/client/owners.ts';
 import type { VNode } from 'preact';
@@ -30,22 +30,18 @@ interface LiftProps {
 export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode {
   const [unblocks, setUnblocks] = useState(false);
   const [confirmed, setConfirmed] = useState<ReadonlySet<string>>(new Set());
-  const scan = { blocked: false, includeUnconfirmed: false };
-  const scope = usePreview(async () => bansWith(ban, allBans));
-  const [, ...spellings] = scope.data ?? [];
-  const bans = [ban, ...spellings];
-  const preview = usePreview(async (signal) =>
-    blockLinksOfBans(api, await bansWith(ban, allBans), { ...scan, dryRun: true, asIfLifted: true, signal }),
-  );
+  const { kind, value } = ban;
+  const scan = { kind, value, blocked: false, includeUnconfirmed: false };
+  const scope = usePreview(async () => otherBans(ban, allBans));
+  const spellings = scope.data ?? [];
+  const preview = usePreview(async (signal) => blockLinks(api, { ...scan, dryRun: true, asIfLifted: true, signal }));
   const run = async (): Promise<void> => {
-    for (const { kind, value } of bans) {
-      await api.deleteBan({ kind, value }).catch((error: unknown) => {
-        // An earlier attempt may have failed after it lifted the ban.
-        if (!hasStatus(error, 404)) throw error;
-      });
-    }
+    await api.deleteBan({ kind, value }).catch((error: unknown) => {
+      // An earlier attempt may have failed after it lifted the ban.
+      if (!hasStatus(error, 404)) throw error;
+    });
     if (!unblocks) return showToast({ text: 'Lifted the ban' });
-    const { codes, unconfirmed } = await blockLinksOfBans(api, bans, scan);
+    const { codes, unconfirmed } = await blockLinks(api, scan);
     // A link that was blocked individually after the preview is no longer among these.
     const chosen = unconfirmed.filter(({ code }) => confirmed.has(code));
     const problems = await tryEach(
@@ -65,7 +61,7 @@ export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode
   };
   return (
     <Dialog title={`Lift the ban of ${name}?`} action={action} onClose={onClose}>
-      {spellings.length > 0 && <p>This also lifts the ban of {spellings.map(({ value }) => value).join(' and ')}.</p>}
+      {spellings.length > 0 && <p>This also lifts the ban of {spellings.join(' and ')}.</p>}
       <Select label="Links that this ban blocked" options={unblockChoices} value={unblocks} onChange={setUnblocks} />
       <Previewed preview={preview}>
         {({ codes, examples, unconfirmed, kept }) => (
@@ -91,11 +87,12 @@ export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode
   );
 }
 
-/** Returns a ban, followed by those of the same person or address. */
-async function bansWith(ban: Api.Ban, allBans: readonly Api.Ban[]): Promise<readonly Api.Ban[]> {
-  if (ban.kind === 'host') return [ban];
-  const { spellings } = await findBanScope(api, [ban.value]);
-  return [ban, ...allBans.filter(({ kind, value }) => kind === 'owner' && spellings.includes(value))];
+/** Returns the further creator IDs of the same owner, whose bans the node lifts too. */
+async function otherBans(ban: Api.Ban, allBans: readonly Api.Ban[]): Promise<readonly string[]> {
+  if (ban.kind === 'host') return [];
+  const scope = await findBanScope(api, ban.value);
+  const covered = [scope.value, ...scope.spellings].filter((value) => value !== ban.value);
+  return allBans.filter(({ kind, value }) => kind === 'owner' && covered.includes(value)).map(({ value }) => value);
 }
 
 interface UnconfirmedProps {

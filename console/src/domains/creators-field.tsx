@@ -4,7 +4,6 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { useOwners } from '../owners/use-owners.ts';
-import { useTypedOwners } from '../owners/use-typed-owners.ts';
 import { Field } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { Select } from '../ui/select.tsx';
@@ -12,24 +11,19 @@ import { Select } from '../ui/select.tsx';
 interface CreatorsField {
   readonly field: VNode;
   /** Returns the creator IDs, or undefined if they are unchanged. @throws Error if a typed name matches nobody */
-  readonly read: () => Promise<readonly string[] | undefined>;
+  readonly read: () => readonly string[] | undefined;
 }
-
-const isPrefix = (text: string): boolean => text.endsWith('*');
 
 export function useCreatorsField(stored: readonly string[] = []): CreatorsField {
   const [edited, setChosen] = useState<readonly string[]>();
   const [typed, setTyped] = useState<string>();
   const chosen = edited ?? stored;
   const others = useOwners().filter(({ value }) => !chosen.includes(value));
-  const idsOf = useTypedOwners(stored);
-  const read: CreatorsField['read'] = async () => {
+  const read: CreatorsField['read'] = () => {
     // A creator ID may contain spaces.
     const texts = typed?.split(/[,;\n]/).flatMap((text) => text.trim() || []) ?? [];
     if (texts.length === 0) return edited;
-    return [
-      ...new Set([...chosen, ...(await idsOf(texts.filter((text) => !isPrefix(text)))), ...texts.filter(isPrefix)]),
-    ];
+    return [...new Set([...chosen, ...texts])];
   };
   const field = (
     <>

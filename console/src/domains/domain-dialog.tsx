@@ -57,7 +57,7 @@ export function DomainDialog({ domain, suggestedName = '', onSaved, onClose }: D
       ...switches,
       aliases: hosts,
       // An omitted list is kept.
-      creators: await creators.read(),
+      creators: creators.read(),
       ...(reserved !== storedReserved && { reservedCodes: itemsOf(reserved, /[\s,;]/) }),
       ...(rootUrl.trim() && { rootUrl: completeUrl(rootUrl) }),
       ...(notFoundUrl.trim() && { notFoundUrl: completeUrl(notFoundUrl) }),

@@ -14,6 +14,8 @@ interface DomainSelectProps {
 
 /** Renders nothing while there is only the default domain. */
 export function DomainSelect({ domains, ...props }: DomainSelectProps): VNode | null {
-  const options = domains.map(({ name }) => [name, name === defaultDomain ? 'Default' : readableHostOf(name)] as const);
-  return domains.length > 1 ? <Select options={options} {...props} /> : null;
+  // A member's list lacks a restricted default domain, which is still the initial choice.
+  const names = [...new Set([defaultDomain, ...domains.map(({ name }) => name)])];
+  const options = names.map((name) => [name, name === defaultDomain ? 'Default' : readableHostOf(name)] as const);
+  return names.length > 1 ? <Select options={options} {...props} /> : null;
 }

@@ -3,7 +3,6 @@
 import type { Api } from '@shortlink/client';
 import { parseLinkUrl } from '@shortlink/client/link-aliases.gen.ts';
 import { api, hasStatus } from '../state/api.ts';
-import { isDomainRemoved } from '../state/domains.ts';
 import { formatDate, formatTime, plural } from '../text/format.ts';
 import { targetProblem } from './target-status.ts';
 
@@ -31,8 +30,11 @@ export async function loadLinkState(code: string, options: Options): Promise<Lin
   const removal = link === undefined ? await lastRemoval(code, options) : undefined;
   const last = link ?? removal?.link;
   if (last === undefined) return null;
-  const domains = last.domain === undefined ? [] : (await api.listDomains({}, options)).domains;
-  return { link: last, removal, obstacle: removal && !last.blocked ? removalOf(removal) : obstacleOf(last, domains) };
+  // The list of domains would not tell, because a member's omits those on which they cannot create links.
+  const { domain } = last;
+  const isOrphan =
+    domain !== undefined && (await api.getDomainBrand({ domain }, options).catch(ignoreMissing)) === undefined;
+  return { link: last, removal, obstacle: removal && !last.blocked ? removalOf(removal) : obstacleOf(last, isOrphan) };
 }
 
 /** Returns the version that deleted or expired a link, if the link can be restored. */
@@ -67,14 +69,14 @@ function removalOf({ action, at, link, keptUntil }: Removal): Obstacle {
   return { label: 'Expired', explanation };
 }
 
-function obstacleOf(link: Api.Link, domains: readonly Api.Domain[]): Obstacle | undefined {
+function obstacleOf(link: Api.Link, isOrphan: boolean): Obstacle | undefined {
   const { blocked, disabled, domain, validFrom, maxVisits, usedVisits = 0 } = link;
   if (blocked)
     return {
       label: 'Blocked',
       explanation: 'An administrator has blocked this link. It does not redirect and cannot be changed.',
     };
-  if (isDomainRemoved(link, domains))
+  if (isOrphan)
     return {
       label: 'Domain removed',
       explanation: `This link does not redirect until an administrator adds ${domain} again.`,

@@ -54,7 +54,8 @@ export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void
   const typed = useStore(newLinkDraft);
   const [created, setCreated] = useState<Created>();
   const chosen = typed.domain ?? recall('domain') ?? defaultDomain;
-  const domain = domains.length === 0 || domains.some(({ name }) => name === chosen) ? chosen : defaultDomain;
+  const domain =
+    domains.length === 0 || domains.some(({ name }) => name === chosen) ? chosen : (domains[0]?.name ?? defaultDomain);
   const code = ignoresCase(domains, domain) ? typed.code.toLowerCase() : typed.code;
   const values = valuesOf({ ...typed, code }, useFetchedTitle(typed.title === undefined ? typed.url : ''));
   usePrefill();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { OwnerResolver } from '@shortlink/client/owners.ts';
+import { creatorIdsOf, OwnerResolver, recipientName } from '@shortlink/client/owners.ts';
 import { reportSubject } from '@shortlink/client/shared-reports.ts';
 import type { TransferProgress } from '@shortlink/client/transfer-links.ts';
 import { previewOwners, transferOwners } from '@shortlink/client/transfer-owners.ts';
@@ -7,7 +7,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { setJob } from '../jobs/jobs.ts';
 import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
-import { api, hasStatus } from '../state/api.ts';
+import { apiFor, hasStatus } from '../state/api.ts';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Checkbox } from '../ui/checkbox.tsx';
@@ -17,23 +17,26 @@ import { showToast } from '../ui/toasts.ts';
 import { useOwnerNames } from './owner-names.ts';
 import { OwnerPicker } from './owner-picker.tsx';
 import { useOwners } from './use-owners.ts';
-import { useTypedOwners } from './use-typed-owners.ts';
+
+/** The selected team would hide the shared reports and aliases of other owners. */
+const api = apiFor(undefined);
 
 /** Transfers all links of a person or team. */
 export function TransferAllDialog({ from, onClose }: { readonly from: string; readonly onClose: () => void }): VNode {
   const [to, setTo] = useState('');
   const [done, setDone] = useState(0);
   const owners = useOwners().filter(({ value }) => value !== from);
-  const idsOf = useTypedOwners();
   const [movesReports, setMovesReports] = useState(false);
-  const preview = usePreview(async (signal) => previewOwners(api, await creatorIdsOf(from), { signal }));
+  const preview = usePreview(async (signal) => previewOwners(api, await storedIdsOf(from), { signal }));
   const run = async (): Promise<void> => {
-    const [id] = to.trim() === '' ? [] : await idsOf([to.trim()]);
+    const name = to.trim();
+    const [id] = name === '' ? [] : await creatorIdsOf(api, name);
     if (id === undefined || id === from) throw new Error('choose the new owner');
-    const sources = (await creatorIdsOf(from)).filter((one) => one !== id);
+    const sources = (await storedIdsOf(from)).filter((one) => one !== id);
     const result = await transferOwners(api, sources, {
       movesReports,
-      to: id,
+      to: recipientName(name, id),
+      toId: id,
       isGone: (error) => hasStatus(error, 404) || hasStatus(error, 410),
       onProgress: setDone,
       onAliases: (warnings) => {
@@ -84,7 +87,7 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
 
 /** Says how many links an owner who is about to be deleted still has. */
 export function TransferOffer({ from, onAccept }: { readonly from: string; readonly onAccept: () => void }): VNode {
-  const preview = usePreview(async (signal) => previewOwners(api, await creatorIdsOf(from), { signal }));
+  const preview = usePreview(async (signal) => previewOwners(api, await storedIdsOf(from), { signal }));
   return (
     <Previewed preview={preview}>
       {({ transferred }) =>
@@ -99,8 +102,8 @@ export function TransferOffer({ from, onAccept }: { readonly from: string; reado
 }
 
 /** A person can have further creator IDs besides their owner ID. */
-async function creatorIdsOf(owner: string): Promise<readonly string[]> {
-  const [match] = await new OwnerResolver(api, ['person']).resolve([owner], 'none');
+async function storedIdsOf(owner: string): Promise<readonly string[]> {
+  const [match] = await new OwnerResolver(api).resolve([owner], 'none');
   return match?.candidates.find(({ creatorId }) => creatorId === owner)?.creatorIds ?? [owner];
 }
 

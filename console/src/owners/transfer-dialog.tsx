@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { listAliases, transferWithUndo } from '@shortlink/client/link-aliases.ts';
+import { creatorIdsOf, recipientName } from '@shortlink/client/owners.ts';
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExamples } from '../jobs/preview.tsx';
@@ -14,7 +15,6 @@ import { Dialog } from '../ui/dialog.tsx';
 import { useOwnerNames } from './owner-names.ts';
 import { OwnerPicker } from './owner-picker.tsx';
 import { useOwners } from './use-owners.ts';
-import { useTypedOwners } from './use-typed-owners.ts';
 
 interface TransferDialogProps {
   readonly links: readonly Pick<Api.Link, 'code' | 'url' | 'creatorId'>[];
@@ -35,14 +35,14 @@ export function TransferDialog({ links, onStart, onClose, children }: TransferDi
   const owners = useOwners().filter(
     ({ value, isOwn }) => (isEditor || isOwn) && links.some((link) => link.creatorId !== value),
   );
-  const idsOf = useTypedOwners();
   const only = links.length === 1 ? links[0] : undefined;
   const subject = only ? linkName(only.code) : plural(links.length, 'link');
   const run = async (): Promise<void> => {
-    const [creatorId] = to.trim() === '' ? [] : await idsOf([to.trim()]);
+    const typed = to.trim();
+    const [creatorId] = typed === '' ? [] : await creatorIdsOf(api, typed);
     if (creatorId === undefined) throw new Error('choose the new owner');
     const name = owners.find(({ value }) => value === creatorId)?.text ?? nameOf(creatorId);
-    const steps = links.map((link) => transferStep(link.code, link.creatorId, creatorId));
+    const steps = links.map((link) => transferStep(link.code, link.creatorId, creatorId, typed));
     onStart?.();
     void runSteps('Transferred', steps, { suffix: ` to ${name}`, undoVerb: 'Returned' });
   };
@@ -61,9 +61,9 @@ export function TransferDialog({ links, onStart, onClose, children }: TransferDi
 }
 
 /** Fails if someone else has transferred the link since it was shown. */
-function transferStep(code: string, from: string, to: string): Step {
+function transferStep(code: string, from: string, to: string, typed: string): Step {
   const run: Step['run'] = async (warn) => {
-    const { warnings, undo } = await transferWithUndo(api, code, from, to);
+    const { warnings, undo } = await transferWithUndo(api, code, from, recipientName(typed, to));
     for (const warning of warnings) warn?.(warning);
     return { code, run: undo };
   };

@@ -2,7 +2,7 @@
 // The workspace is the owner whose links the lists, statistics and menus cover: the selected team, the user themselves,
 // or all owners. The shell renders the screen again when it changes.
 import { session } from './session.ts';
-import { allLinks } from './team.ts';
+import { allLinks, team } from './team.ts';
 
 export function canReadAll(): boolean {
   return session.value.user?.role !== 'member';
@@ -13,9 +13,9 @@ export function workspaceOwner(): string | undefined {
   return allLinks.value && canReadAll() ? undefined : session.value.user?.creatorId;
 }
 
-/** A route can name another owner, or all with an empty `creator`, so that a URL means the same in every workspace. */
+/** A route can name another owner, or all with an empty `creator`. The node limits the latter to a selected team. */
 export function ownerIn(params: URLSearchParams): string | undefined {
   const named = params.get('creator');
-  if (named === '' && canReadAll()) return undefined;
+  if (named === '' && canReadAll() && team.value === undefined) return undefined;
   return named || workspaceOwner();
 }

@@ -39,5 +39,6 @@ export async function switchTo({ team, creatorId }: OwnOwner): Promise<void> {
   // The remaining requests of an import or a bulk action would act for the other owner.
   if (jobs.value.size > 0) throw new Error('wait for the running task, or dismiss it, before you switch');
   await selectTeam(team, creatorId === undefined);
-  for (const name of ['creator', 'page']) setParam(name);
+  // A request that names a link is not limited to the selected team.
+  for (const name of ['creator', 'page', 'link', 'compare']) setParam(name);
 }

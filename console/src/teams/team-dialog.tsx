@@ -6,7 +6,6 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { useOwners } from '../owners/use-owners.ts';
-import { useTypedOwners } from '../owners/use-typed-owners.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { session } from '../state/session.ts';
 import { Dialog } from '../ui/dialog.tsx';
@@ -38,11 +37,10 @@ export function TeamDialog({
   /** The name for which the server has asked for confirmation. */
   const [usedName, setUsedName] = useState<string>();
   const adopt = usedName === name;
-  const idsOf = useTypedOwners(members, ['person', 'apiKey']);
   const run = async (): Promise<void> => {
     const body = {
       groups: linesOf(groups),
-      members: [...new Set([...people, ...(await idsOf(linesOf(keys)))])],
+      members: [...new Set([...people, ...linesOf(keys)])],
       adopt,
     };
     const text = name.trim().toLowerCase().replaceAll(/\s+/g, '-');
@@ -51,7 +49,7 @@ export function TeamDialog({
       .catch((error: unknown) => {
         if (hasStatus(error, 412) && (error as { field?: string }).field === 'ifRevision')
           throw new Error(team ? 'someone else has changed this team; open it again' : 'this team already exists');
-        if (!hasStatus(error, 409)) throw error;
+        if (!hasStatus(error, 409) || (error as { field?: string }).field !== 'adopt') throw error;
         setUsedName(name);
         throw new Error(`${(error as Error).message}; confirm, or choose another name`);
       });

@@ -144,9 +144,9 @@ describe('a link that expired before the history period', () => {
   });
 });
 
-it('warns if --from matches no user or no link', async () => {
+it('fails if --from matches no person', async () => {
   const { err } = await run('link transfer --from leo@example.com --to bob');
-  expect(err).toMatch(/"leo@example.com" matches no person[^]*owns no links/);
+  expect(err).toMatch(/"leo@example.com" matches no person/);
 });
 
 describe.each<Api.ImportedLink>([

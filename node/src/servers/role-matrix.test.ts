@@ -50,6 +50,9 @@ const allowed: Record<Role, Partial<Record<LinkOperation['needs'], Cases>>> = {
   admin: { read: all, watchCode: all, create: all, write: all, transfer: all, erase: all, admin: all },
 };
 
+/** These requests name no owner and no link, so they cover only the selected team. */
+const lists = new Set(['listTrash', 'searchLinks', 'listTags', 'exportLinks', 'exportClicks', 'listAttention']);
+
 const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
 const url = 'https://example.com/';
 
@@ -100,7 +103,8 @@ describe.each(roles)('a caller with the %s role', { tags: ['integration'] }, (ro
         if (await run({ ...caller, team }, target)) succeeded.push(label);
         else expect(await links.get(target.code, options)).toEqual(before);
       }
-      expect.soft(succeeded, `${name} (${needs})`).toEqual(allowed[role][needs] ?? []);
+      const expected = (allowed[role][needs] ?? []).filter((label) => !(lists.has(name) && label.endsWith('FromTeam')));
+      expect.soft(succeeded, `${name} (${needs})`).toEqual(expected);
     }
   });
 

@@ -68,7 +68,7 @@ async function banPerson(turn: Turn): Promise<void> {
   const { people, bans } = turn.world;
   const entry = turn.entry();
   const { human } = entry;
-  // The API takes an address as a literal creator ID, which can be that of a predecessor.
+  // An address can also be the owner ID of a predecessor.
   const address = (people.owners.get(human.address) ?? human) === human ? addressOf(entry) : undefined;
   const value = turn.option('by', { ...ownerNames(turn, entry), address });
   const route = await addBan(
@@ -77,7 +77,8 @@ async function banPerson(turn: Turn): Promise<void> {
     ({ fields }) => people.owners.get(fields.creatorId) === human,
   );
   bans.set(entry.name, { kind: 'owner', value, human });
-  const namesEntry = value !== address || (route !== 'putBan' && human.entries.length === 1);
+  const namesEntry =
+    value !== address || ((route !== 'putBan' || turn.hasRelease('unreleased')) && human.entries.length === 1);
   for (const one of people.notNamedIn(turn.intent.notices, human, namesEntry ? entry : undefined))
     one.isBanned ||= one.permissions.includes('create');
 }

@@ -195,7 +195,42 @@ async function nameSeveralPeople(turn: Turn): Promise<void> {
   turn.world.require(false, `${name} was accepted, although it names several people`);
 }
 
+/** Names a person or a team that does not exist. Nothing may accept it. */
+async function nameNobody(turn: Turn): Promise<void> {
+  const name = turn.choose('name', ['nobody@example.com', `user:${'0'.repeat(24)}`, 'team:nobody']);
+  const { code } = turn.link();
+  await turn.send({
+    putBan: { kind: 'owner', value: name },
+    searchLinks: { creatorId: name },
+    transferLink: { body: { code, creatorId: name } },
+    createWebhook: { body: { url: 'https://example.com/', creatorId: name } },
+    'shortlink link transfer': ['--from', name, '--to', `team:${team}`],
+  });
+  turn.world.require(false, `${name} was accepted, although it names nobody`);
+}
+
+/** With the team selected, a caller of any role gets the same links as a filter for that team. */
+async function exportForTeam(turn: Turn): Promise<void> {
+  const { world, connection } = turn;
+  const caller = turn.item(
+    'as',
+    world.people.credentials.filter(({ kind, seen }) => seen?.isInTeam && ['session', 'personal key'].includes(kind)),
+  );
+  const exported: string[] = [];
+  let cursor: string | undefined;
+  do {
+    const { body } = turn.accept(await connection.call({ ...caller, team }, 'exportLinks', { cursor }));
+    exported.push(...body.links.filter(({ removalReason }) => removalReason !== 'deleted').map(({ code }) => code));
+    cursor = body.nextCursor;
+  } while (cursor !== undefined);
+  const owned = world.links.all.filter(({ isDeleted, fields }) => !isDeleted && fields.creatorId === `team:${team}`);
+  const isExact = owned.length === exported.length && owned.every(({ code }) => exported.includes(code));
+  world.require(isExact, `the team's export for ${caller.name} has the links ${exported.join()}`);
+}
+
 export const ownerSteps = {
+  nameNobody: { weight: 1, since: 'unreleased', run: nameNobody },
+  exportForTeam: { weight: 2, since: 'unreleased', run: exportForTeam },
   nameSeveralPeople: { weight: 1, since: '0.8', run: nameSeveralPeople },
   joinTeam: { weight: 2, run: joinTeam },
   leaveTeam: { weight: 4, run: leaveTeam },

@@ -44,7 +44,12 @@ export const clientFlags = {
 
 /** Flags of commands on links, which can belong to a team. */
 export const teamFlags = {
-  team: { kind: 'string', unit: 'NAME', check: checkHeaderValue, help: 'Act for a team that you belong to.' },
+  team: {
+    kind: 'string',
+    unit: 'NAME',
+    check: checkHeaderValue,
+    help: 'Act for a team that you belong to, and select its links by default.',
+  },
 } as const satisfies OptionTable;
 
 /** Flags of every command that calls the gRPC API. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { findBanScope, OwnerResolver } from '@shortlink/client/owners.ts';
+import { creatorIdsOf, findBanScope, OwnerResolver } from '@shortlink/client/owners.ts';
 import { expect, test } from 'vitest';
 import { email, startPeople } from '../../servers/testing/people-fixture.ts';
-import { findOwner, requireUserId } from './find-owner.ts';
+import { requireUserId } from './find-owner.ts';
 
 test('names resolve to their owners, also if they need several requests', async () => {
   const { admin: api, invite } = await startPeople();
@@ -15,10 +15,11 @@ test('names resolve to their owners, also if they need several requests', async 
   );
   expect(owners.map(({ creatorId }) => creatorId)).toEqual([...strangers, `user:${userId}`, 'team:sales', 'Ann']);
   expect(owners.at(-1)?.problem).toContain(`use user:${userId}`);
-  expect(await findOwner(api, email)).toBe(`user:${userId}`);
+  expect(await creatorIdsOf(api, email)).toEqual([`user:${userId}`]);
   expect(await requireUserId(api, ' ANN@example.com')).toBe(userId);
   await api.createApiKey({ body: { name: 'laptop', role: 'member', creatorId: 'Ann@example.com', application: true } });
-  expect(await findBanScope(api, [`user:${userId}`])).toEqual({
+  expect(await findBanScope(api, `user:${userId}`)).toEqual({
+    value: `user:${userId}`,
     spellings: [],
     uncovered: ['Ann@example.com'],
     isPerson: true,

@@ -57,9 +57,10 @@ export function callerOf(principal: Principal): Caller {
   };
 }
 
-export function viewerOf({ scope, isAuditor, user, signedId, may }: Principal): Viewer {
+export function viewerOf({ scope, isAuditor, user, signedId, tokenHash, may }: Principal): Viewer {
   const seesColleagues = signedId === undefined && may(allLinks);
-  return { seesPeople: scope === 'admin' || isAuditor === true, seesColleagues, userId: user?.id };
+  const isProgram = user === undefined && (scope !== 'admin' || tokenHash === undefined);
+  return { seesPeople: scope === 'admin' || isAuditor === true, seesColleagues, isProgram, userId: user?.id };
 }
 
 /** Whether a principal may transfer links to anyone. Members and contributors can choose only themselves and their teams. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A request acts for one owner. A member who selects a team keeps their role, and the team's creator ID takes the place
-// of their own. Everything that filters by creator therefore works for teams unchanged.
+// of their own. Everything that filters by creator therefore works for teams unchanged. The team is also the default
+// selection of every list and report, which `ownerLimitOf` in owner-fields.ts decides.
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { teamPrefix } from '@shortlink/common/people/team-names.ts';
 import { isMember } from '../../services/people/teams.ts';
@@ -47,5 +48,6 @@ export function actingFor(teams: Teams, name: string, principal: Principal): Pri
 export function withSelectedTeam(teams: Teams | undefined, name: string, principal: Principal): Principal {
   const acting = teams && actingFor(teams, name, principal);
   if (acting === undefined) return { ...principal, scope: undefined, may: () => false, deniedTeam: name };
-  return acting === principal ? principal : { ...acting, memberId: principal.creatorId };
+  const memberId = acting === principal ? undefined : principal.creatorId;
+  return { ...acting, memberId, selectedOwner: acting.creatorId };
 }

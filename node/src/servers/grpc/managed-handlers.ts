@@ -57,7 +57,7 @@ export function managedHandlers(
     syncDomains: describedUnary(context, method.syncDomains, async (request, options, describeChange) => {
       const creatorWarnings: string[] = [];
       for (const domain of request.domains) {
-        const names = await owners.resolveNames(domain.creators, 'preview', options);
+        const names = await owners.resolveNames(domain.creators, 'import', options);
         domain.creators = names.creatorIds;
         creatorWarnings.push(...names.warnings.map((warning) => `in the creators of ${domain.name}, ${warning}`));
       }

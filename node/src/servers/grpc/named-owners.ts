@@ -3,11 +3,12 @@
 // own text by then, so this applies only to clients that may read all links.
 import { defined } from '@shortlink/common/assert.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { isPersonName, literalWarning, mayNamePerson } from '@shortlink/common/people/owner-names.ts';
+import { isPersonName, literalWarning } from '@shortlink/common/people/owner-names.ts';
 import type { NewLink } from '../../services/links/fields/link-fields.ts';
 import type { LinksService } from '../../services/links/links.ts';
+import { needsLookup } from '../../services/people/owners.ts';
 import type { Owners, OwnerUse } from '../../services/people/owners.ts';
-import type { WriteOptions } from '../../services/shared/dependencies.ts';
+import type { Caller, WriteOptions } from '../../services/shared/dependencies.ts';
 import { asServiceError } from '../../services/shared/result-errors.ts';
 
 /** @throws ServiceError */
@@ -21,11 +22,16 @@ export async function ownerIdFor(owners: Owners, text: string, use: OwnerUse, op
   return creatorId;
 }
 
+function namesOwner({ creatorId }: NewLink, actor: Caller | undefined): boolean {
+  if (creatorId === undefined) return false;
+  return actor?.viewer === undefined ? isPersonName(creatorId) : needsLookup(creatorId, 'link', actor.viewer);
+}
+
 /** Returns a function that resolves the links of one batch, and looks up each owner once. It throws ServiceError. */
 export function batchResolver(owners: Owners): <T extends NewLink>(link: T, options: WriteOptions) => Promise<T> {
   const lookups = new Map<string, Promise<string>>();
   return async (link, options) => {
-    if (link.creatorId === undefined || !mayNamePerson(link.creatorId)) return link;
+    if (link.creatorId === undefined || !namesOwner(link, options.actor)) return link;
     // A batch can have the requests of several callers.
     const key = JSON.stringify([link.creatorId, options.actor?.viewer, options.actor?.creatorId]);
     const lookup = lookups.get(key) ?? ownerIdFor(owners, link.creatorId, 'link', options);
@@ -36,18 +42,19 @@ export function batchResolver(owners: Owners): <T extends NewLink>(link: T, opti
 
 /** Returns a service whose creates resolve owners. Requests that name no person take the same path as without it. */
 export function resolvingCreates(links: LinksService, owners: Owners): LinksService {
-  const needsLookup = ({ creatorId }: NewLink): boolean => creatorId !== undefined && mayNamePerson(creatorId);
   return {
     ...links,
     create: async (link, options) =>
-      links.create(needsLookup(link) ? await batchResolver(owners)(link, options) : link, options),
+      links.create(namesOwner(link, options.actor) ? await batchResolver(owners)(link, options) : link, options),
     createBatch: async (rows, options) => {
-      if (rows.length > limits.batchMaxLinks || !rows.some(needsLookup)) return links.createBatch(rows, options);
+      if (rows.length > limits.batchMaxLinks || !rows.some((link) => namesOwner(link, options.actor)))
+        return links.createBatch(rows, options);
       const resolve = batchResolver(owners);
       return links.createBatch(await Promise.all(rows.map(async (link) => resolve(link, options))), options);
     },
     createMany: async (requests, options, settle) => {
-      if (!requests.some(({ link }) => needsLookup(link))) return links.createMany(requests, options, settle);
+      if (!requests.some(({ link, actor }) => namesOwner(link, actor)))
+        return links.createMany(requests, options, settle);
       const resolve = batchResolver(owners);
       const lookups = requests.map(async (request, index) => {
         try {

@@ -3,7 +3,6 @@
 import { create } from '@bufbuild/protobuf';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
-import { isPersonName } from '@shortlink/common/people/owner-names.ts';
 import { WatchRequestSchema, WatchResponseSchema } from '@shortlink/proto/watch.ts';
 import type { AddWatch, WatchResponse, WatchService as WatchContract } from '@shortlink/proto/watch.ts';
 import { callWithin } from '../../ports/deadline.ts';
@@ -11,6 +10,7 @@ import { checkInterest } from '../../services/data/watch/interest.ts';
 import { stuckAfterMs } from '../../services/data/watch/watch.ts';
 import type { Watch } from '../../services/data/watch/watch.ts';
 import type { WatchService } from '../../services/data/watch/watches.ts';
+import { isListedName } from '../../services/people/owners.ts';
 import type { Owners } from '../../services/people/owners.ts';
 import { errorOfRejection, recheckMs } from '../auth/authenticator.ts';
 import type { Credentials } from '../auth/credentials.ts';
@@ -102,7 +102,7 @@ class WatchStream implements OpenStream {
       const message = decodeMessage(WatchRequestSchema, bytes);
       ({ watchId } = message);
       const { request } = message;
-      if (request.case === 'add' && request.value.creators.some(isPersonName))
+      if (request.case === 'add' && request.value.creators.some((id) => isListedName(id, actorOf(this.#call).viewer)))
         await this.#addResolved(watchId, request.value, bytes.length);
       else if (request.case === 'add') this.#add(watchId, request.value, bytes.length);
       else if (request.case === 'remove') this.#remove(watchId);

@@ -153,7 +153,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...eventHandlers(services.events, services),
     ...importExportHandlers(services.importExport, services.clicks, services.search, localUrls),
     ...titleHandlers(services.titles),
-    ...domainHandlers(services.domains, localUrls),
+    ...domainHandlers(services, localUrls),
     ...domainSiteHandlers(services.domains, services.brand),
     ...banHandlers(services),
     ...presetHandlers(services.presets, services.teams),

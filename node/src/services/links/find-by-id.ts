@@ -10,6 +10,7 @@ import type { IdRecord, KeptLink, OwnedId } from './external-ids/id-records.ts';
 import { anonymousCreatorId, checkCreatorId } from './fields/link-fields.ts';
 import type { OwnerRestriction } from './fields/link-fields.ts';
 import { externalIdFilter } from './fields/link-filters.ts';
+import { ownerFilter } from './fields/owner-filter.ts';
 
 export interface IdQuery {
   readonly externalId: string;
@@ -23,13 +24,11 @@ export async function findByExternalId(
   { externalId, creatorId: given }: IdQuery,
   options: WriteOptions & OwnerRestriction,
 ): Promise<KeptLink> {
-  const creatorId = given ?? options.actor?.creatorId ?? anonymousCreatorId;
-  if ((options.ifCreator ?? creatorId) === creatorId) {
-    const unscanned = await unscannedError(dependencies, options);
-    const found = (await readIdRecord(dependencies, { creatorId, externalId }, options)).current();
-    if (found !== undefined) return found;
-    if (unscanned !== undefined) throw unscanned;
-  }
+  const creatorId = ownerFilter(given, options) ?? options.actor?.creatorId ?? anonymousCreatorId;
+  const unscanned = await unscannedError(dependencies, options);
+  const found = (await readIdRecord(dependencies, { creatorId, externalId }, options)).current();
+  if (found !== undefined) return found;
+  if (unscanned !== undefined) throw unscanned;
   throw new ServiceError('notFound', `the owner "${creatorId}" has no link with the external ID "${externalId}"`);
 }
 

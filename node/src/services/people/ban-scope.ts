@@ -1,37 +1,83 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which creator IDs belong to the ban of an owner.
-import type { Entry } from './owner-directory.ts';
+// Decides which creator IDs belong to the ban of an owner. Adding, previewing and lifting a ban, and the scan of its links,
+// all expand the same name in the same way.
+import { userIdOf } from '@shortlink/common/people/user-ids.ts';
+import type { BanService } from '../links/bans/bans.ts';
+import { bannedValues } from '../links/write/restrictions.ts';
+import type { WriteOptions } from '../shared/dependencies.ts';
+import { belongingsOf, directoryAt } from './directory.ts';
+import type { PeopleStores } from './directory.ts';
+import { isUnresolved } from './owners.ts';
+import type { Owners, ResolvedOwner } from './owners.ts';
 import { addressIn, union } from './user-record.ts';
 
+export interface BanStores extends PeopleStores {
+  readonly bans: BanService;
+  readonly owners: Owners;
+}
+
 interface BanScope {
+  /** The creator ID of the owner. */
+  readonly value: string;
+  /** The further creator IDs that the ban covers. */
   readonly spellings: readonly string[];
+  /** The unbanned creator IDs at the same address. */
   readonly uncovered: readonly string[];
   readonly isPerson: boolean;
 }
 
-/** The first ID names the owner. A profile's address never extends a ban, because an account may claim any address. */
-export function banScopeOf(entries: readonly Entry[], ids: readonly string[], banned: readonly string[]): BanScope {
-  const owners = entries.map(({ owner }) => owner);
-  const person = owners.find(({ creatorIds }) => creatorIds?.some((id) => id === ids[0]));
+/** Only administrators and auditors see bans. */
+const viewer = { seesPeople: true };
+
+/**
+ * A profile's address never extends a ban, because an account may claim any address.
+ * @param mayBeStale accepts a name that selects no owner, or several, as a creator ID, so that every ban can be lifted
+ * @throws ServiceError
+ */
+export async function banScopeOf(
+  stores: BanStores,
+  text: string,
+  mayBeStale: boolean,
+  options: WriteOptions,
+): Promise<BanScope> {
+  const { owners } = stores;
+  const named = await owners
+    .resolve(text, 'recipient', { ...options, viewer })
+    .catch((error: unknown): ResolvedOwner => {
+      if (!mayBeStale || !isUnresolved(error)) throw error;
+      return { creatorId: text };
+    });
+  const { creatorId: value } = named;
+  const person = named.person ?? (await owners.personWith(value, options));
+  const personIds = person === undefined ? [] : (await belongingsOf(stores, person, options)).creatorIds;
+  const banned = bannedValues(await stores.bans.list(options), 'owner');
+  // The name may itself be a creator ID, or have a ban from before it selected this owner.
+  const own = union([value], addressIn(text) !== undefined || banned.includes(text) ? [text] : [], personIds);
+  const directory = await directoryAt(stores, [...own, person?.email], options);
+  const others = directory.people
+    .filter(({ id }) => id !== person?.id)
+    .map((user) => ({ email: user.email, ids: directory.belongingsOf(user).creatorIds }));
+  const foreign = others.flatMap(({ ids }) => ids);
   // A ban outlasts the key that had its spelling of an address.
   const known = union(
-    owners.flatMap(({ creatorId, creatorIds = [creatorId] }) => creatorIds),
+    directory.keys.map(({ creatorId }) => creatorId),
+    foreign,
     banned,
   );
-  const own = union(ids, person?.creatorIds);
-  const others = owners.filter((owner) => person !== undefined && owner !== person);
-  const foreign = new Set(others.flatMap(({ creatorIds = [] }) => creatorIds));
-  const covered = union(
-    own,
-    known.filter(sharesAddressWith(own)).filter((id) => !foreign.has(id)),
+  const covered = union(own, known.filter(sharesAddressWith(own))).filter(
+    (id) => id === value || person === undefined || !foreign.includes(id),
   );
-  const isShared = sharesAddressWith([...ids, person?.email]);
-  const duplicates = owners.filter(({ email }) => isShared(email));
-  const related = union(known.filter(isShared), ...duplicates.map(({ creatorIds }) => creatorIds));
+  const isShared = sharesAddressWith([text, value, person?.email]);
+  const related = union(known.filter(isShared), ...others.filter(({ email }) => isShared(email)).map(({ ids }) => ids));
+  const spellings: string[] = [];
+  // The former `user:ID` of a merged person resolves to the same owner, so it counts only while something is stored under it.
+  for (const id of covered.slice(1))
+    if (userIdOf(id) === undefined || banned.includes(id) || (await owners.hasAnyLink(id, options))) spellings.push(id);
   return {
-    spellings: covered.filter((id) => !ids.includes(id)),
+    value,
+    spellings,
     uncovered: related.filter((id) => !covered.includes(id) && !banned.includes(id)),
-    isPerson: owners.some(({ kind, creatorId }) => kind === 'person' && covered.includes(creatorId)),
+    isPerson: person !== undefined,
   };
 }
 

@@ -118,7 +118,7 @@ export async function holdingsOf(
   };
 }
 
-async function reportsOf(
+export async function reportsOf(
   services: OwnerServices,
   isOwn: (creatorId: string | undefined) => boolean,
   options: WriteOptions,

@@ -6,9 +6,10 @@ import { personPrefix } from '@shortlink/common/people/owner-names.ts';
 import { teamPrefix } from '@shortlink/common/people/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { ApiKey } from './api-keys.ts';
+import { isUnresolved } from './owners.ts';
 import type { Owners, ResolveOptions } from './owners.ts';
 import type { Team } from './teams.ts';
-import { idsOf, ownerIdsOf, principalIdsOf } from './user-record.ts';
+import { idsOf, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
 import type { User, Users } from './users.ts';
 
 interface Candidate {
@@ -42,6 +43,8 @@ interface Decision {
 interface OwnerMatch extends Decision {
   readonly name: string;
   readonly known: boolean;
+  readonly creatorIds?: readonly string[];
+  readonly rejection?: string;
   readonly candidates: readonly Candidate[];
 }
 
@@ -112,17 +115,38 @@ export async function matchOwners(
         (owner.creatorIds ?? [owner.creatorId]).includes(name) || foldedNames.includes(wanted),
     );
     const candidates = found.map(({ owner }) => owner);
-    return { name, known: found.length > 0, candidates, ...(await decide(owners, name, found, options)) };
+    const match = { name, known: found.length > 0, candidates, creatorId: name };
+    if (found.length === 0 && options.skipUnknown) return match;
+    const decision = await decide(owners, name, found, options);
+    try {
+      return { ...match, ...decision, creatorIds: await selectedIds(owners, name, candidates, options) };
+    } catch (error) {
+      if (!isUnresolved(error)) throw error;
+      return { ...match, ...decision, rejection: error.message };
+    }
   });
   return Promise.all(matches);
 }
 
+/** A person's earlier links can have their address as the creator ID, so that counts too. @throws ServiceError */
+async function selectedIds(
+  owners: Owners,
+  text: string,
+  candidates: readonly Candidate[],
+  options: MatchOptions,
+): Promise<readonly string[]> {
+  const { creatorId, person } = await owners.resolve(text, 'recipient', options);
+  if (person === undefined) return [creatorId];
+  const isForeign = candidates.some(({ userId, creatorIds }) => userId !== person.id && creatorIds?.includes(text));
+  const hasLinks = !isForeign && options.mayListLinks(text) && (await owners.hasAnyLink(text, options));
+  return union([creatorId], candidates.find(({ userId }) => userId === person.id)?.creatorIds, hasLinks ? [text] : []);
+}
+
 async function decide(owners: Owners, text: string, found: readonly Entry[], options: MatchOptions): Promise<Decision> {
   const { matching, viewer } = options;
-  if (found.length === 0 && options.skipUnknown) return { creatorId: text };
   if (found.some(({ owner }) => owner.creatorId === text))
     return { creatorId: text, problem: ambiguityOf(text, found) };
-  const { creatorId, person, warning } = await owners.resolve(text, 'preview', options);
+  const { creatorId, person, warning } = await owners.resolve(text, 'import', options);
   if (person !== undefined && creatorId !== text) {
     const label = found.find(({ owner }) => owner.userId === person.id)?.owner.label ?? person.name;
     return { creatorId, label, problem: warning };

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Resolves the text that names an owner, once, when a request arrives. A name that selects one person becomes that person's
-// owner ID. A name that should select someone, and does not, fails the request, unless stored data already has that text.
+// Resolves the text that names an owner, once, when a request arrives. Text in the form of an address, a user ID or a team
+// selects that owner, or the request fails. It stays a literal creator ID only in an import, in the links and filters of a
+// program, and if stored data already has it. docs/spec/people.md has the rules, and owner-fields.ts applies them to HTTP.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { isPersonName, literalWarning, parseOwner, personPrefix } from '@shortlink/common/people/owner-names.ts';
 import type { OwnerName } from '@shortlink/common/people/owner-names.ts';
-import { creatorIdOf, userIdOf } from '@shortlink/common/people/user-ids.ts';
-import { RateLimiter } from '@shortlink/common/throttling/rate-limiter.ts';
+import { teamNamePattern, teamPrefix } from '@shortlink/common/people/team-names.ts';
+import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { shortened } from '../../ports/deadline.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { Viewer, WriteOptions } from '../shared/dependencies.ts';
@@ -13,24 +14,20 @@ import { ifAvailable } from '../shared/if-available.ts';
 import { isUnrevoked } from './api-keys.ts';
 import { directoryAt, isEnabled } from './directory.ts';
 import { isOwnerIdOfPerson } from './held-keys.ts';
-import { adoptableAt, countLinks, hasRemovedLinks } from './holdings.ts';
+import { adoptableAt, countLinks, hasRemovedLinks, reportsOf } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { mergePeople } from './merge-people.ts';
 import type { MergePage, MergeRequest } from './merge-people.ts';
-import { describePerson } from './people.ts';
 import { personSuspension } from './suspensions.ts';
-import { addressesOf, addressIn, union } from './user-record.ts';
+import { addressIn, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
 import type { User } from './users.ts';
 
 /**
- * - `filter` selects links, and `link` is the owner of a new one. Programs put the addresses of their customers there, so
- *   a plain address is resolved only for a person.
- * - `recipient` receives existing links or a permission.
- * - `exact` is compared with stored creator IDs, so a plain address stays as it is.
- * - `import` is like `exact`, but never fails, and keeps an ID under which an earlier import has created links.
- * - `preview` never fails either.
+ * - `filter` selects links, and `link` is the owner of a new one.
+ * - `recipient` receives existing links, a permission or a ban.
+ * - `import` never fails, and keeps an ID under which an earlier import has created links.
  */
-export type OwnerUse = 'filter' | 'link' | 'recipient' | 'exact' | 'import' | 'preview';
+export type OwnerUse = 'filter' | 'link' | 'recipient' | 'import';
 
 export interface ResolveOptions extends WriteOptions {
   readonly viewer: Viewer;
@@ -44,41 +41,55 @@ export interface ResolvedOwner {
   readonly warning?: string | undefined;
 }
 
-type PersonName = Exclude<OwnerName, { readonly kind: 'team' | 'literal' }>;
+/** A lookup that a request can do without must not delay it much. */
+const optionalLimit = { share: 0.5, maxMs: 2000 };
 
-/** A lookup that only yields a warning must not delay a request much. */
-const warningLimit = { share: 0.25, maxMs: 1000 };
-const sampleRate = { perSecond: 20, burst: 200 };
-const sampledAddressesMax = 20;
+/** Whether `Owners.resolve` could replace or reject the text. Most requests name no such owner, and need no read. */
+export function needsLookup(text: string, use: OwnerUse, viewer: Viewer): boolean {
+  // Programs put the addresses and IDs of their own customers into links and filters.
+  const isExact = use === 'import' || (viewer.isProgram === true && use !== 'recipient');
+  const { kind } = parseOwner(text);
+  if (kind === 'address') return !isExact;
+  if (kind === 'team') return seesAllLinks(viewer) && (!isExact || use === 'filter');
+  if (kind !== 'literal') return true;
+  return !isExact && (isBareId(text) || (use !== 'link' && seesAllLinks(viewer) && bareTeamName(text) !== undefined));
+}
+
+/** Whether the text has the form in which the list of people shows an ID. */
+export function isBareId(text: string): boolean {
+  return userIdOf(userPrefix + text) !== undefined;
+}
+
+/** Whether `Owners.resolve` has failed because a name selects no owner, or several. */
+export function isUnresolved(error: unknown): error is ServiceError {
+  return error instanceof ServiceError && (error.reason === 'unknownOwner' || error.kind === 'conflict');
+}
 
 /** All methods throw ServiceError. */
 export class Owners {
   readonly #services: OwnerServices;
-  readonly #samples = new RateLimiter(1);
 
   constructor(services: OwnerServices) {
     this.#services = services;
   }
 
   async resolve(text: string, use: OwnerUse, options: ResolveOptions): Promise<ResolvedOwner> {
-    const name = parseOwner(text);
     const literal = { creatorId: text };
-    const isOfLinks = use === 'filter' || use === 'link' || use === 'import';
-    if (name.kind === 'literal' || (isOfLinks && text === options.actor?.creatorId)) return literal;
-    if (name.kind === 'address' && use !== 'recipient' && (options.viewer.userId === undefined || !isTyped(use)))
-      return literal;
-    if (name.kind === 'team' && (use !== 'filter' || options.hasCursor === true || !seesAllLinks(options.viewer)))
-      return literal;
-    if (!isOfLinks || (name.kind !== 'user' && name.kind !== 'team')) return this.#resolve(text, name, use, options);
-    // These are stored forms, so links stay available while the shard of the user's or team's record is not.
-    const optional = shortened(this.#services.clock, options, { share: 0.5 });
+    const isOwn = use !== 'recipient' && text === options.actor?.creatorId;
+    if (isOwn || !needsLookup(text, use, options.viewer)) return literal;
+    const name = parseOwner(text);
+    if (use === 'recipient' || name.kind === 'address' || isPersonName(text))
+      return this.#resolve(text, name, use, options);
+    // The other forms are stored as they are, so links stay available while the shard of a user or a team is not.
+    const optional = shortened(this.#services.clock, options, optionalLimit);
     return this.#resolve(text, name, use, optional).catch((error: unknown) => {
-      if (!(error instanceof ServiceError) || error.kind === 'invalid') throw error;
-      return { ...literal, warning: `"${text}" could not be looked up, so it is a literal creator ID` };
+      if (!(error instanceof ServiceError) || isUnresolved(error)) throw error;
+      const warning = `"${text}" could not be looked up, so it is a literal creator ID`;
+      return name.kind === 'literal' ? literal : { ...literal, warning };
     });
   }
 
-  /** Resolves only the `person:` names in a list, and only for a caller who may read all links. */
+  /** Resolves the names in a list, for a caller who may read all links. A program's list has only `person:` names. */
   async resolveNames(
     texts: readonly string[],
     use: OwnerUse,
@@ -86,7 +97,7 @@ export class Owners {
   ): Promise<{ readonly creatorIds: string[]; readonly warnings: readonly string[] }> {
     const viewer = options.actor?.viewer;
     const resolved = new Map<string, ResolvedOwner>();
-    for (const text of new Set(texts.filter(isPersonName))) {
+    for (const text of new Set(texts.filter((one) => isListedName(one, viewer)))) {
       const literal = { creatorId: text, warning: literalWarning(text) };
       resolved.set(text, viewer === undefined ? literal : await this.resolve(text, use, { ...options, viewer }));
     }
@@ -98,18 +109,24 @@ export class Owners {
 
   /** Returns the person who holds a new key with this creator ID, or undefined for the key of an application. */
   async holderFor(text: string, isApplication: boolean, options: WriteOptions): Promise<User | undefined> {
-    const name = parseOwner(text);
-    if (name.kind === 'literal' || name.kind === 'team') return undefined;
     if (isApplication) {
       if (!isPersonName(text) && !(await isOwnerIdOfPerson(this.#services, text, options))) return undefined;
       const message = `"${text}" names a person, as whom an application cannot act; give the key a creator ID of its own, or that of a team`;
       throw new ServiceError('invalid', message, { field: 'creatorId' });
     }
-    const viewer = { seesPeople: true };
-    const people = await this.#named(text, name, { ...options, viewer });
+    const name = parseOwner(text);
+    const asAdmin = { ...options, viewer: { seesPeople: true } };
+    if (name.kind === 'team') return (await this.resolve(text, 'recipient', asAdmin)).person;
+    const people = await this.#named(text, name, asAdmin);
     const [person] = people;
+    if (person === undefined && name.kind === 'literal') return undefined;
     if (person === undefined || people.length > 1)
-      throw unresolved(text, people, viewer, `, or create the key for an application${applicationHint(text)}`);
+      throw await this.#unresolved(
+        text,
+        people,
+        asAdmin,
+        `, or create the key for an application${applicationHint(text)}`,
+      );
     const suspension = personSuspension(this.#services.users, person);
     if (suspension === undefined) return person;
     throw new ServiceError('preconditionFailed', `the key would not work: ${suspension}`, { field: 'creatorId' });
@@ -125,28 +142,6 @@ export class Owners {
     return (await domains.list(options)).domains.find((one) => one.name === name.toLowerCase())?.creators ?? [];
   }
 
-  /** Warns of each literal creator ID that is the address of a person who has another owner ID. */
-  async addressWarnings(texts: readonly string[], options: ResolveOptions): Promise<readonly string[]> {
-    const optional = shortened(this.#services.clock, options, warningLimit);
-    const people = (await ifAvailable(this.#visibleAt(union(texts.map(addressIn)), optional))) ?? [];
-    return texts.flatMap((text) =>
-      people
-        .filter(
-          (user) => addressesOf(user).some((address) => address === addressIn(text)) && creatorIdOf(user) !== text,
-        )
-        .map(
-          (user) => `"${text}" is a separate creator ID; for ${describePerson(user)}, use ${personPrefix}${user.id}`,
-        ),
-    );
-  }
-
-  /** Like `addressWarnings`, within a budget, because a program may create links for its customers' addresses at full speed. */
-  async sampledWarnings(texts: readonly string[], options: ResolveOptions): Promise<readonly string[]> {
-    const needsReads = seesAllLinks(options.viewer) && texts.length > 0;
-    if (needsReads && this.#samples.take('', sampleRate, this.#services.clock.monotonicMs()) > 0) return [];
-    return this.addressWarnings(texts.slice(0, sampledAddressesMax), options);
-  }
-
   /** Returns the person who writes or wrote under a creator ID. */
   async personWith(creatorId: string, options: WriteOptions): Promise<User | undefined> {
     const id = userIdOf(creatorId);
@@ -159,6 +154,11 @@ export class Owners {
     return (await countLinks(this.#services, creatorId, 1, options)) > 0;
   }
 
+  /** Like `ownsLinks`, but expired and deleted links count too. */
+  async hasAnyLink(creatorId: string, options: WriteOptions): Promise<boolean> {
+    return (await this.ownsLinks(creatorId, options)) || hasRemovedLinks(this.#services, creatorId, options);
+  }
+
   async adoptableAt(email: string, options: WriteOptions): Promise<readonly Holdings[]> {
     return adoptableAt(this.#services, email, options);
   }
@@ -167,92 +167,121 @@ export class Owners {
     return mergePeople(this.#services, request, options);
   }
 
-  async #resolve(
-    text: string,
-    name: Exclude<OwnerName, { readonly kind: 'literal' }>,
-    use: OwnerUse,
-    options: ResolveOptions,
-  ): Promise<ResolvedOwner> {
+  async #resolve(text: string, name: OwnerName, use: OwnerUse, options: ResolveOptions): Promise<ResolvedOwner> {
     const { teams, users } = this.#services;
-    const { viewer } = options;
     const literal = { creatorId: text };
-    if (name.kind === 'team') {
-      const isKnown = (await teams.find(name.name, linearizable(options))) ?? (await this.#isInUse(text, options));
-      if (isKnown !== false) return literal;
-      throw new ServiceError('invalid', `"${text}" matches no team`, { field: 'creatorId', reason: 'unknownOwner' });
-    }
     const people = await this.#named(text, name, options);
-    const owner = people.find((user) => creatorIdOf(user) === text);
-    if (owner !== undefined) return this.#found(owner, use);
-    const [person] = people;
-    if (person !== undefined && people.length === 1) {
-      const creatorId = creatorIdOf(person);
-      // Any text is a valid creator ID, so links may have been stored under this one.
-      const keepsOwnLinks = use === 'filter' || use === 'import' || (isPersonName(text) && use !== 'recipient');
-      if (!keepsOwnLinks || !(await this.ownsLinks(text, options))) return this.#found(person, use);
-      const warning = `"${text}" has links of its own, so it is a literal creator ID; for ${person.name}, use ${creatorId}`;
-      return { ...literal, warning };
+    // An address stays a person's owner ID after it has passed to a colleague, and their links are stored under it.
+    const owner = use === 'recipient' ? undefined : people.find((user) => creatorIdOf(user) === text);
+    const person = owner ?? (people.length === 1 ? people[0] : undefined);
+    if (person !== undefined) return this.#found(text, person, use, options);
+    if (name.kind === 'literal') {
+      const team = bareTeamName(text);
+      const isTeam = team !== undefined && (await teams.find(team, linearizable(options))) !== undefined;
+      if (!isTeam || (await this.#mayStayLiteral(text, people, use, options))) return literal;
+      throw unknownOwner(`"${text}" is no creator ID in use; for the team, specify ${teamPrefix}${team}`);
     }
-    // Programs also use `user:ID` for their own customers.
-    const checksUser = use === 'filter' && (viewer.seesPeople || viewer.userId !== undefined);
-    if (name.kind === 'user' && (!checksUser || (await users.isTaken(name.id, options)))) return literal;
-    if (!(await this.#mayStayLiteral(text, people, use, options))) throw unresolved(text, people, viewer);
-    const warning = `${problemOf(text, people, viewer)}, so it is a literal creator ID`;
-    return isPersonName(text) || use !== 'filter' ? { ...literal, warning } : literal;
+    if (name.kind === 'team') {
+      const isKnown = (await teams.find(name.name, linearizable(options))) !== undefined;
+      if (isKnown || (await this.#mayStayLiteral(text, people, use, options))) return literal;
+      throw unknownOwner(`"${text}" matches no team`);
+    }
+    // Programs also use `user:ID` for their own customers, and the links of a deleted person keep that ID.
+    const isProgram = options.viewer.isProgram === true;
+    if (name.kind === 'user' && (isProgram || use === 'import' || (await users.isTaken(name.id, options))))
+      return literal;
+    if (!(await this.#mayStayLiteral(text, people, use, options))) throw await this.#unresolved(text, people, options);
+    if (use === 'filter' && !isPersonName(text)) return literal;
+    return { ...literal, warning: `${problemOf(text, people, options.viewer)}, so it is a literal creator ID` };
   }
 
-  #found(person: User, use: OwnerUse): ResolvedOwner {
+  /** Any text is a valid creator ID, so links may already be stored under one that also names a person. */
+  async #found(text: string, person: User, use: OwnerUse, options: ResolveOptions): Promise<ResolvedOwner> {
     const found = { creatorId: creatorIdOf(person), person };
-    const suspension = use === 'recipient' ? personSuspension(this.#services.users, person) : undefined;
-    return suspension === undefined ? found : { ...found, warning: `${person.name} has no access: ${suspension}` };
+    if (use === 'recipient') {
+      const suspension = personSuspension(this.#services.users, person);
+      return suspension === undefined ? found : { ...found, warning: `${person.name} has no access: ${suspension}` };
+    }
+    // New links never go to a former ID, and a caller who is limited to their own links can only mean those.
+    const isFormerId = use === 'link' && union(ownerIdsOf(person), principalIdsOf(person)).includes(text);
+    const isSettled = found.creatorId === text || isFormerId || !seesAllLinks(options.viewer);
+    if (isSettled || !(await this.hasAnyLink(text, options))) return found;
+    const warning = `"${text}" has links of its own, so it is a literal creator ID; for ${person.name}, use ${personPrefix}${person.id}`;
+    return { creatorId: text, warning };
   }
 
-  /** Whether a request may continue with a name that selects none or several of the people. */
+  /** Whether a request may continue with a name that selects no owner, or several. */
   async #mayStayLiteral(
     text: string,
     people: readonly User[],
     use: OwnerUse,
     options: ResolveOptions,
   ): Promise<boolean> {
-    if (use === 'import' || use === 'preview' || options.hasCursor === true) return true;
+    if (use === 'import' || options.hasCursor === true) return true;
     // The permissions of such a caller reject other owners, and nothing may reveal which of those exist.
-    if (!seesAllLinks(options.viewer)) return use !== 'recipient';
+    if (!seesAllLinks(options.viewer)) return use !== 'recipient' || !(text.includes('@') || isPersonName(text));
     if (use === 'recipient' && (people.length > 0 || isPersonName(text))) return false;
-    return this.#isInUse(text, options);
+    if (await this.hasAnyLink(text, options)) return true;
+    const { apiKeys } = this.#services;
+    const address = addressIn(text);
+    const keys = await (address === undefined ? apiKeys.listService(options) : apiKeys.listAt([address], options));
+    if (keys.some((key) => key.creatorId === text && isUnrevoked(key))) return true;
+    // A repeated transfer can still move the reports of an owner whose links are gone.
+    return (await reportsOf(this.#services, (id) => id === text, options)).length > 0;
   }
 
-  /** Whether a link, even an expired or deleted one, or the key of an application has this creator ID. */
-  async #isInUse(creatorId: string, options: WriteOptions): Promise<boolean> {
-    if ((await this.ownsLinks(creatorId, options)) || (await hasRemovedLinks(this.#services, creatorId, options)))
-      return true;
-    const keys = await this.#services.apiKeys.listAt(union([addressIn(creatorId)]), options);
-    return keys.some((key) => key.creatorId === creatorId && isUnrevoked(key));
-  }
-
-  async #named(text: string, name: PersonName, options: ResolveOptions): Promise<readonly User[]> {
+  /** An address selects the people there who have access, and the others only if there are none. */
+  async #named(text: string, name: OwnerName, options: ResolveOptions): Promise<readonly User[]> {
     const { users } = this.#services;
-    if ('id' in name) {
-      const person = await users.find(name.id, linearizable(options));
+    if (!('address' in name)) {
+      const id = 'id' in name ? name.id : userIdOf(userPrefix + text);
+      const person = id === undefined ? undefined : await users.find(id, linearizable(options));
       return person === undefined ? [] : [person];
     }
-    const isListed = (user: User): boolean =>
-      addressIn(user.email) === name.address && !users.hasUnverifiedAddress(user);
-    return (await this.#visibleAt([name.address], options)).filter((user) => isListed(user) || user.creatorId === text);
+    const known = await this.#visibleAt(name.address, options);
+    const listed = known.filter((user) => addressIn(user.email) === name.address && !users.hasUnverifiedAddress(user));
+    const admitted = listed.filter((user) => personSuspension(users, user) === undefined);
+    const selected = admitted.length > 0 ? admitted : listed;
+    return known.filter((user) => selected.includes(user) || user.creatorId === text);
   }
 
-  async #visibleAt(addresses: readonly string[], options: ResolveOptions): Promise<readonly User[]> {
+  async #visibleAt(address: string, options: ResolveOptions): Promise<readonly User[]> {
     const { users } = this.#services;
     const { viewer } = options;
-    if (addresses.length === 0) return [];
     if (seesAllLinks(viewer))
-      return (await users.knownAs(addresses, options)).filter((user) => viewer.seesPeople || isEnabled(user));
+      return (await users.knownAs([address], options)).filter((user) => viewer.seesPeople || isEnabled(user));
     const own = viewer.userId === undefined ? undefined : users.peek(viewer.userId);
     return own === undefined ? [] : [own];
   }
+
+  async #unresolved(
+    text: string,
+    people: readonly User[],
+    options: ResolveOptions,
+    alternative = '',
+  ): Promise<ServiceError> {
+    const problem = problemOf(text, people, options.viewer);
+    if (people.length > 0) return new ServiceError('conflict', `${problem}; specify one of them`);
+    const name = parseOwner(text);
+    const known = 'address' in name && options.viewer.seesPeople ? await this.#visibleAt(name.address, options) : [];
+    const claimant = known.find((user) => this.#services.users.hasUnverifiedAddress(user));
+    const advice =
+      claimant === undefined
+        ? `they must first sign in, or be invited with shortlink user invite${alternative}`
+        : `the provider has not verified that address; if it is the right person, specify ${personPrefix}${claimant.id}`;
+    return unknownOwner(`${problem}; ${advice}`);
+  }
 }
 
-function isTyped(use: OwnerUse): boolean {
-  return use === 'filter' || use === 'link';
+/** Whether `Owners.resolveNames` looks up the text. */
+export function isListedName(text: string, viewer: Viewer | undefined): boolean {
+  return isPersonName(text) || (viewer !== undefined && viewer.isProgram !== true && needsLookup(text, 'link', viewer));
+}
+
+/** Returns the name of the team that the text would mean if `team:` had been forgotten. */
+function bareTeamName(text: string): string | undefined {
+  const name = text.toLowerCase().replaceAll(' ', '-');
+  return teamNamePattern.test(name) ? name : undefined;
 }
 
 function seesAllLinks({ seesPeople, seesColleagues }: Viewer): boolean {
@@ -268,9 +297,6 @@ function problemOf(text: string, people: readonly User[], { seesPeople }: Viewer
   return `"${text}" matches several people (${people.map(({ id }) => `${personPrefix}${id}`).join(', ')})`;
 }
 
-function unresolved(text: string, people: readonly User[], viewer: Viewer, alternative = ''): ServiceError {
-  const problem = problemOf(text, people, viewer);
-  if (people.length > 0) return new ServiceError('conflict', `${problem}; specify one of them, or merge them`);
-  const advice = `they must first sign in, or be invited with shortlink user invite${alternative}`;
-  return new ServiceError('invalid', `${problem}; ${advice}`, { field: 'creatorId', reason: 'unknownOwner' });
+function unknownOwner(message: string): ServiceError {
+  return new ServiceError('invalid', message, { field: 'creatorId', reason: 'unknownOwner' });
 }

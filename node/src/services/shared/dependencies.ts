@@ -30,6 +30,8 @@ export interface Viewer {
   readonly seesPeople: boolean;
   /** Whether the caller may read all links, and so name any enabled person by address. Others can name only themselves. */
   readonly seesColleagues?: boolean;
+  /** Set unless the caller is a person or has an admin token. */
+  readonly isProgram?: boolean;
   readonly userId?: string | undefined;
 }
 

@@ -7,12 +7,10 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { mayNamePerson } from '@shortlink/common/people/owner-names.ts';
 import { roles, rolesHelp } from '@shortlink/common/people/roles.ts';
 import { signedTokenLimits } from '@shortlink/common/people/token-id.ts';
 import { clientOf } from '../../client/api-client.ts';
 import type { Api } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
 import { cells } from '../../output/cells.ts';
@@ -92,8 +90,6 @@ export const apiKeyCreate = command({
     if (role !== flags.role || (role === undefined) === (grants === undefined))
       throw new CliError('usage', `specify either --role (${roles.join(', ')}) or --grants`);
     const body = { name: args.name, role, grants, creatorId: flags['creator-id'], expiresAt: expiryOf(flags) };
-    // The node rejects the name of an unknown person.
-    if (!mayNamePerson(body.creatorId ?? '')) await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true });
     const requestsPerMinute = flags['requests-per-minute'] || undefined;
     const key = await clientOf(apiOf(flags)).createApiKey({
       body: { ...body, requestsPerMinute, application: flags.application || undefined },

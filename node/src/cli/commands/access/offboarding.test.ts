@@ -72,29 +72,28 @@ describe('a key', () => {
 });
 
 describe('an account', () => {
-  test('stays banned after a deletion if the warning’s advice is followed', async () => {
+  test('stays banned after a deletion', async () => {
     const { invite, singleSignOn, run } = await start();
     await invite();
     await singleSignOn();
     await run(`ban add owner ${email}`);
-    const { err } = await run(`user delete ${email}`);
-    await run(`ban add ${/ends if they return.*(owner user:\w+)/.exec(err)?.[1]}`);
+    await run(`user delete ${email}`);
     await expect((await singleSignOn()).createLink({ body: { url } })).rejects.toThrow('banned');
   });
 });
 
 describe('an address', () => {
   test.for([`link transfer --to archive --from ${email}`, `ban add owner ${email}`])(
-    'that has passed to a colleague selects only them in %s',
+    'that is one person’s owner ID and has passed to a colleague needs person: in %s',
     async (line) => {
       const { admin, addPerson, singleSignOn, run, id } = await start();
       await addPerson();
       await singleSignOn();
       const first = await singleSignOn({ email: 'lee@example.com' });
       const kept = await first.createLink({ body: { url } });
-      expect((await run(`${line} --dry-run`)).err).toContain('owner ID of lee@example.com');
       const changed = await (await singleSignOn({}, 'second')).createLink({ body: { url } });
-      expect(await run(line)).toMatchObject({ exitCode: 0, err: expect.stringContaining(id) });
+      expect((await run(line)).err).toMatch(new RegExp(`matches several people.*${id}`));
+      expect((await run(line.replace(email, `person:${email}`))).exitCode).toBe(0);
       expect((await admin.getLink({ code: kept.code })).revision).toBe(kept.revision);
       expect((await admin.getLink({ code: changed.code })).revision).not.toBe(changed.revision);
       expect((await admin.resolveOwners({ name: [email] })).owners[0]?.problem).toContain(changed.creatorId);
@@ -148,8 +147,8 @@ describe('shared reports', () => {
 });
 
 test('a merge changes only the creators of a domain whose root URL is banned', async () => {
-  const { admin, invite, id } = await start();
-  await admin.createLink({ body: { url, creatorId: email } });
+  const { api, admin, invite, id } = await start();
+  await api.links.create({ url, creatorId: email }, options);
   const body = {
     rootUrl: 'https://bad.example/',
     aliases: ['www.go.example'],

@@ -43,14 +43,16 @@ test('a transfer from a person’s address prints no warning', async () => {
   expect(await run(line)).toMatchObject({ out: expect.stringContaining('transferred 1 link'), err: '' });
 });
 
-test('the links of a deleted team can be transferred, also twice', async () => {
+test('the links of a deleted team can be transferred, and then its reports', async () => {
   const { admin, run } = await start();
+  await admin.setTeam({ name: 'gone', body: {} });
   await admin.createLinks({ body: { links: Array.from({ length: 321 }, () => ({ url, creatorId: 'team:gone' })) } });
-  for (const count of [321, 0])
-    expect(await run('link transfer --from team:gone --to archive')).toMatchObject({
-      exitCode: 0,
-      out: expect.stringContaining(`transferred ${count} links`),
-    });
+  await admin.createSharedReport({ body: { allLinks: true, creatorId: 'team:gone' } });
+  await admin.deleteTeam({ name: 'gone' });
+  const transfer = 'link transfer --from team:gone --to archive';
+  expect((await run(transfer)).out).toContain('transferred 321 links');
+  expect((await run(`${transfer} --move-reports`)).out).toContain('moved and took over');
+  expect(await run(transfer)).toMatchObject({ exitCode: 2, err: expect.stringContaining('matches no team') });
 });
 
 test('an invited person changes their address with a second invitation and a merge', async () => {

@@ -53,14 +53,14 @@ test('a bulk transfer can be rerun after an interruption, and reports the blocke
   expect((await run('link history a0')).out).toMatch(/updated +root +creatorId[^]*created +owner: ann /);
 });
 
-test('link transfer rejects invalid argument combinations, and warns if the new owner looks like a typo', async () => {
+test('link transfer rejects invalid argument combinations, and a new owner who does not exist', async () => {
   await api.links.create({ url, code: 'a' }, options);
   await run('team set ops');
   for (const rest of ['a', '--to bob', 'a --from ann --to bob', '--from ann --to ann'])
     expect((await run(`link transfer ${rest}`)).exitCode).toBe(exitCodes.usage.code);
-  expect((await run('link transfer a --to ops')).err).toContain('for the team ops, use team:ops');
-  expect((await run('link transfer a --to team:opps')).err).toContain('matches no person, team or API key');
-  expect((await run('link transfer a --to typo@example.com')).err).toContain('matches no person, team or API key');
+  expect((await run('link transfer a --to ops')).err).toContain('for the team, specify team:ops');
+  expect((await run('link transfer a --to team:opps')).err).toContain('matches no team');
+  expect((await run('link transfer a --to typo@example.com')).err).toContain('matches no person');
 });
 
 test("--from EMAIL transfers both the user's links and any link whose creator ID is the email address", async () => {
@@ -77,7 +77,7 @@ test('an unverified email address cannot be used to add a team member or to rece
   const { user } = await signIn(api, { ...profile, email: 'boss@example.com', isEmailUnverified: true }, 1000);
   await api.links.create({ url, code: 'a' }, options);
   for (const line of ['team set ops --member', 'link transfer a --to'])
-    expect((await run(`${line} boss@example.com`)).err).toMatch(new RegExp(`not verified.*user:${user.id}`));
+    expect((await run(`${line} boss@example.com`)).err).toMatch(new RegExp(`not verified.*person:${user.id}`));
   expect([await api.teams.list(options), await codesOf(`user:${user.id}`)]).toEqual([[], []]);
 });
 

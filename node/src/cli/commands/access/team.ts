@@ -8,9 +8,7 @@ import { renderTable } from '@shortlink/common/cli/table.ts';
 import { teamNameOf } from '@shortlink/common/people/team-names.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { clientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
-import { findOwner } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { ownerNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -38,18 +36,9 @@ export const teamSet = command({
     const client = clientOf(apiOf(flags));
     const name = teamNameOf(args.name) ?? args.name;
     const before = (await client.listTeams()).teams.find((team) => team.name === name);
-    const given = await Promise.all(itemsOf(flags.member).map(async (text) => findOwner(client, text)));
-    for (const text of given.filter((member) => member.includes('@')))
-      io.err(`shortlink: warning: no user with the address ${text} has signed in, so it is stored as a creator ID`);
-    await checkOwners(
-      apiOf(flags),
-      io,
-      given.filter((member) => !member.includes('@')),
-      { kinds: ['person', 'apiKey'] },
-    );
     const body = {
       groups: flags.group.length === 0 ? before?.groups : itemsOf(flags.group),
-      members: flags.member.length === 0 ? before?.members : given,
+      members: flags.member.length === 0 ? before?.members : itemsOf(flags.member),
       adopt: flags.adopt,
     };
     // Writing back a list that has changed since it was read could restore a removed member.

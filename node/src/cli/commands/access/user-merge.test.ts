@@ -60,8 +60,9 @@ test.for(['disable', 'delete', 'sign-out', 'update --role viewer'])(
 );
 
 test('an invitation adopts the links of its address on request, or prints the command that does', async () => {
-  const { run } = await start();
-  for (const name of ['ann', 'bob']) await run(`link create ${url} --code ${name}1 --creator-id ${name}@example.com`);
+  const { api, run } = await start();
+  for (const name of ['ann', 'bob'])
+    await api.links.create({ url, code: `${name}1`, creatorId: `${name}@example.com` }, { deadlineMs: Infinity });
   expect((await run('user invite bob@example.com --adopt')).err).toContain('they get 1 link');
   const command = /shortlink (user merge .*)/.exec((await run(`user invite ${email}`)).err)?.[1];
   expect((await run(`${command} --yes`)).out).toContain('moved 1 link');
@@ -77,24 +78,24 @@ test('user merge takes the address of another user for that user', async () => {
   expect((await admin.listUsers({})).users).toMatchObject([{ id: userId }]);
 });
 
-test.each([0, 101])('an export of the %i links of a literal address warns of it', async (length) => {
+test('an export of an address that has links of its own warns once', async () => {
+  const length = 101;
   const { api, run, admin, invite } = await start();
   await invite();
   for (let i = 0; i < length; i++) await api.links.create({ url, creatorId: email }, { deadlineMs: Infinity });
   expect(await admin.exportLinks({ creatorId: email })).toMatchObject({
     links: { length },
-    warnings: [expect.stringContaining('separate creator ID')],
+    warnings: [expect.stringContaining('links of its own')],
   });
   for (const command of ['export', 'export --format csv'])
-    expect((await run(`${command} --creator-id ${email}`)).err.match(/separate creator ID/g)).toHaveLength(1);
+    expect((await run(`${command} --creator-id ${email}`)).err.match(/links of its own/g)).toHaveLength(1);
 });
 
-test('a literal address warns once, and person: names its holder, not someone with that display name', async () => {
+test('person: names its holder, not someone with that display name', async () => {
   const { run, admin, invite, singleSignOn } = await start();
   const { userId } = await invite();
   await singleSignOn({ name: `person:${email}`, email: 'eve@example.com' }, 'eve');
-  for (const command of ['link list', 'link search', 'link stats', `link create ${url} --code one`, 'link list'])
-    expect((await run(`${command} --creator-id ${email}`, '')).err.match(/separate creator ID/g)).toHaveLength(1);
+  await run(`link create ${url} --code one`);
   await run(`link transfer one --to person:${email}`);
   expect(await admin.getLink({ code: 'one' })).toMatchObject({ creatorId: `user:${userId}` });
   expect((await run(`ban add owner person:${email} --dry-run`)).out).toContain(

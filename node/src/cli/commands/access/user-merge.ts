@@ -10,7 +10,7 @@ import { counted } from '@shortlink/common/text/plural.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
-import { findUser, idIn, peopleNamed, requireUserId } from '../../client/find-owner.ts';
+import { findUserId, idIn, peopleNamed, requireUserId } from '../../client/find-owner.ts';
 import { longProgress } from '../../output/long-progress.ts';
 import { confirm } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -79,7 +79,7 @@ async function mergeInto(client: Methods, id: string, text: string): Promise<Mer
   const from = idIn(text);
   if (from !== undefined) return { id, from };
   const target = (await peopleNamed(client, text)).find((user) => user.id === id);
-  return { id, from: (target ? target.unfinishedMerge : (await findUser(client, text))?.id) ?? text };
+  return { id, from: (target ? target.unfinishedMerge : await findUserId(client, text)) ?? text };
 }
 
 /** Returns the merge of the two users at an address, or the one that was begun there. @throws CliError */

@@ -120,7 +120,7 @@ test('an email address is rejected as ambiguous if two users share it', async ()
     { issuer: userPolicy.issuer, subject: 'twin', name: 'Twin', email: 'ann@example.com', groups: ['editors'] },
     1000,
   );
-  expect((await run('user disable ann@example.com')).err).toContain('several users');
+  expect((await run('user disable ann@example.com')).err).toContain('several people');
 });
 
 test('lists and revokes personal keys', async () => {

@@ -9,7 +9,6 @@ import { splitCode } from '@shortlink/common/links/domains.ts';
 import { teamNameOf } from '@shortlink/common/people/team-names.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { clientOf, queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { cells } from '../../output/cells.ts';
@@ -47,7 +46,6 @@ export const attentionList = command({
     printResult(io, flags.output, list, () =>
       rows.length === 0 ? 'no entries' : renderTable(['visits', 'kind', 'code', 'detail', 'fix'], rows),
     );
-    if (rows.length === 0) await checkOwners(apiOf(flags), io, [creatorId]);
     if (list.hasMore) io.err('there are more entries; raise --limit, or fix or dismiss these');
     if (list.otherOwners) io.err(`other owners have ${list.otherOwners} more; list them with --view fixable`);
     if (!list.complete)

@@ -6,7 +6,6 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { exportText } from '../../../services/analytics/clicks/export/click-csv.ts';
 import { LocalDays } from '../../../services/analytics/clicks/read/local-days.ts';
 import { queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf, codesOf } from '../../client/typed-codes.ts';
 import { requireWhole } from '../../client/whole-results.ts';
@@ -49,7 +48,6 @@ export const linkExportClicks = command({
     const { rows, out = '-' } = flags;
     const format = given.has('format') ? flags.format : formatOfFile(out, 'csv');
     const mark = format === 'csv' && out !== '-' && !flags['no-bom'] ? '\uFEFF' : '';
-    await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const api = queryClientOf(apiOf(flags), io);
     const codes = await codesOf(apiOf(flags), flags.codes);
     const code = await codeOf(apiOf(flags), args.code);

@@ -8,7 +8,6 @@ import { counted } from '@shortlink/common/text/plural.ts';
 import { breakdownsOf, clickCsv } from '../../../services/analytics/clicks/export/click-csv.ts';
 import { LocalDays } from '../../../services/analytics/clicks/read/local-days.ts';
 import { queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf, codesOf } from '../../client/typed-codes.ts';
 import { omissions, requireWhole } from '../../client/whole-results.ts';
@@ -69,7 +68,6 @@ export const linkStats = command({
     const selection = flags['omit-selection'] ? undefined : query;
     if (output === 'csv') io.out(clickCsv(stats, selection).replaceAll('\r', '').trimEnd());
     else printResult(io, output, stats, () => statsText(stats));
-    if (stats.period.clicks === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
     if (!stats.counting) io.err('warning: this node does not count clicks; set clicks.enabled to true');
     for (const caveat of stats.caveats ?? [])
       if (!omissions.has(caveat)) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);

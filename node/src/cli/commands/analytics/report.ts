@@ -11,7 +11,6 @@ import { counted } from '@shortlink/common/text/plural.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { datesOf } from '../../../services/analytics/clicks/export/export-context.ts';
 import { clientOf, queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
@@ -58,13 +57,12 @@ export const reportShare = command({
   },
   run: async ({ flags, args, io }) => {
     const api = apiOf(flags);
-    await checkOwners(api, io, [flags['creator-id']]);
     const client = clientOf(api);
     const period = { from: flags.from, to: flags.to, period: flags.period, timeZone: flags['time-zone'] };
     const view = await viewOf(client, period);
     const code = await codeOf(apiOf(flags), args.code);
     const allLinks = flags['all-links'] || undefined;
-    const creatorId = flags['creator-id'] ?? (allLinks && flags.team ? `team:${flags.team}` : undefined);
+    const creatorId = flags['creator-id'];
     const subject = { code, tag: flags.tag, utmCampaign: flags['utm-campaign'], allLinks, domain: flags.domain };
     const page = { title: flags.title, brandDomain: flags['brand-domain'], view: view || undefined };
     const allDomains = flags['all-domains'] || undefined;
@@ -164,6 +162,7 @@ export const reportList = command({
   flags: {
     tag: { kind: 'string', unit: 'TAG', help: 'Only reports of this tag.' },
     'utm-campaign': { kind: 'string', unit: 'VALUE', help: 'Only reports of this campaign.' },
+    'creator-id': { kind: 'string', verbatim: true, unit: 'ID', help: 'Only reports that are limited to this owner.' },
     ...requestFlags,
   },
   run: async ({ flags, args, io }) => {
@@ -171,6 +170,7 @@ export const reportList = command({
     const selectedCode = await codeOf(apiOf(flags), args.code);
     const reports = await allSharedReports(client, {
       code: selectedCode,
+      owner: flags['creator-id'],
       tag: flags.tag,
       utmCampaign: flags['utm-campaign'],
     });
@@ -226,7 +226,6 @@ export const reportUpdate = command({
         'nothing to change; specify --tag, --creator-id, --domain, --all-domains or --take-over',
       );
     const client = clientOf(apiOf(flags));
-    await checkOwners(apiOf(flags), io, [creatorId]);
     const report = await client.updateSharedReport({
       id: reportIdIn(args.id),
       body: { tag, creatorId, domain, takeOver },

@@ -13,9 +13,8 @@ import { jsonLine } from '@shortlink/common/cli/visible-text.ts';
 import { parseOption } from '@shortlink/common/config/option-values.ts';
 import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 import { queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
-import { findUser } from '../../client/find-owner.ts';
+import { findUserId, idIn } from '../../client/find-owner.ts';
 import { codeOf } from '../../client/typed-codes.ts';
 import { parseRestoreTime } from '../../object-store/restore-time.ts';
 import { eventCells, eventHead, namedRows } from '../../output/event-rows.ts';
@@ -88,9 +87,6 @@ export const eventsCommand = command({
             if (signal.aborted) return;
             cursor = page.cursor;
           }
-          // A token that is not listed anywhere can still have events.
-          if (isFirst && !hasEvents && actor?.includes('@') === false)
-            await checkOwners(apiOf(flags), io, [actor], { kinds: ['person', 'apiKey'], isActor: true });
           if (!follow) return printer.end();
         } catch (error) {
           if (signal.aborted) return;
@@ -108,8 +104,8 @@ export const eventsCommand = command({
 /** @throws CliError */
 async function actorOf(client: Methods, io: Io, text: string | undefined): Promise<Pick<EventQuery, 'actor' | 'user'>> {
   if (!text || userIdOf(text) !== undefined) return { actor: text };
-  const user = await findUser(client, text);
-  if (user !== undefined) return { user: user.id };
+  const user = idIn(text) ?? (text.includes('@') ? await findUserId(client, text) : undefined);
+  if (user !== undefined) return { user };
   if (text.includes('@')) io.err(`shortlink: warning: no user has the address ${text}, so it is used as a token name`);
   return { actor: text };
 }

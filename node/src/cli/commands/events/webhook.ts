@@ -7,7 +7,6 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { clientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -41,7 +40,6 @@ const create = command({
   },
   run: async ({ flags, args, io }) => {
     const body = { url: args.url, types: typesOf(flags), creatorId: flags['creator-id'] };
-    await checkOwners(apiOf(flags), io, [body.creatorId]);
     const created = await clientOf(apiOf(flags)).createWebhook({ body });
     printResult(io, flags.output, created, () => secretText(created));
   },
@@ -106,7 +104,6 @@ const update = command({
     };
     if (Object.values(body).every((value) => value === undefined))
       throw new CliError('usage', 'specify --url, --type, --creator-id, --all-owners or --take-over');
-    await checkOwners(apiOf(flags), io, [owner]);
     const webhook = await clientOf(apiOf(flags)).updateWebhook({ id: args.id.trim(), body });
     printResult(io, flags.output, webhook, () => renderPairs(pairsOf(webhook)));
   },

@@ -12,7 +12,6 @@ import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { exportFormats, exportLinks } from '@shortlink/importer/export-links.ts';
 import { queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { keepHeapSmall } from '../../client/small-heap.ts';
 import { StaticExport, staticFormats } from '../../static-export/static-export.ts';
@@ -67,7 +66,6 @@ export const exportCommand = command({
     if (format === 'site' && out === '-') throw new CliError('usage', '--format site requires --out DIRECTORY');
     if (flags.status === 'deleted' && format.endsWith('csv'))
       throw new CliError('usage', 'a CSV file cannot hold deleted links; export them as ndjson');
-    await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
     if (format === 'site' || format === 'nginx') {
       const source = await StaticExport.open(api, filter, io);
       if (format === 'nginx') await write(io, out, source.nginxTexts());

@@ -42,20 +42,22 @@ test('an email address bans the user and the creator ID, and lifts both bans', a
   expect(JSON.parse((await run('ban add owner eve@example.com --output json')).out)).toMatchObject({
     value: `user:${id}`,
     values: [`user:${id}`, 'eve@example.com'],
-    codes: ['by-user', 'by-key'],
+    codes: ['by-key', 'by-user'],
   });
   expect((await run('ban remove owner eve@example.com --unblock')).out).toContain('unblocked 2 links');
   expect(currentMap(api.shards).bans ?? []).toEqual([]);
   expect((await run('ban remove owner eve@example.com')).exitCode).toBe(exitCodes.notFound.code);
 });
 
-test('the ban of an unknown address warns that it covers no future user, and can be lifted after they sign in', async () => {
+test('the ban of an address needs a person or links, and can be lifted after a sign-in', async () => {
+  expect((await run('ban add owner eve@example.com')).exitCode).toBe(exitCodes.usage.code);
+  await api.links.create({ url, code: 'early', creatorId: 'eve@example.com' }, call);
   expect((await run('ban add owner eve@example.com')).err).toContain('does not cover a person who signs in');
   const { id } = await signedIn(api, 'eve', ['editors']);
   await api.links.create({ url, code: 'abuse', creatorId: `user:${id}` }, call);
   await api.links.setBlocked('abuse', true, call);
   expect((await run('ban remove owner eve@example.com --unblock')).out).toBe(
-    'lifted the ban of the owner eve@example.com; unblocked 0 links',
+    'early\nlifted the ban of the owner eve@example.com; unblocked 1 link',
   );
 });
 

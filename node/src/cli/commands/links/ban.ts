@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Bans destination hosts and owners, and blocks their links (`shortlink ban …`).
-import type { Ban, Methods } from '@shortlink/client/api.gen.ts';
-import { addBan, blockLinksOfBans, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
-import type { BansResult, BlockAll } from '@shortlink/client/block-links.ts';
-import { findBanScope, remainingAfterBans } from '@shortlink/client/owners.ts';
+import type { Ban, BanScope, Methods } from '@shortlink/client/api.gen.ts';
+import { addBan, blockLinks, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
+import type { BlockAll, BlockResult } from '@shortlink/client/block-links.ts';
+import { findBanScope } from '@shortlink/client/owners.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
-import { parseOwner } from '@shortlink/common/people/owner-names.ts';
-import { emailAddress } from '@shortlink/common/people/user-ids.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
-import { selectOwner } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { longProgress } from '../../output/long-progress.ts';
 import { ownerNames } from '../../output/owner-names.ts';
@@ -23,10 +19,9 @@ import { confirm, exampleLines, linkLine, showPreview } from '../../output/previ
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
 
-/** The bans that one argument stands for. JSON output has the first as `value`, and all of them as `values`. */
-type Bans = readonly [Ban, ...Ban[]];
+type Scanned = Omit<BlockResult, 'value' | 'domains'>;
 
-type Scanned = Omit<BansResult, 'domains'>;
+const unscanned: Scanned = { codes: [], examples: [], unconfirmed: [], kept: 0, warnings: [] };
 
 const args = [
   { name: 'kind', help: 'host or owner' },
@@ -42,7 +37,7 @@ export const banAdd = command({
   summary: 'Ban a destination host or an owner, and block their links',
   details: [
     'A URL stands for its whole host. example.com does not cover its subdomains; also ban *.example.com.',
-    'An email address stands for the user who has it, for the creator ID with the same text, and for its other spellings in API keys.',
+    'A person’s email address or ID stands for all of their creator IDs. An address also covers its other spellings in API keys.',
     'The command scans all links, and prints the codes that it blocks. If it is interrupted, repeat it.',
   ],
   args,
@@ -59,40 +54,38 @@ export const banAdd = command({
   run: async ({ flags, args: given, io }) => {
     const client = clientOf(apiOf(flags));
     const dryRun = flags['dry-run'];
-    const { bans: wanted, gaps } = await bansOf(client, checked(given));
-    if (namesPage(wanted[0])) printWarnings(io, { warnings: [wholeHostWarning] });
-    if (wanted[0].kind === 'owner' && !wanted[0].value.includes('@'))
-      await checkOwners(apiOf(flags), io, [wanted[0].value]);
+    const ban = checked(given);
+    const scope = ban.kind === 'owner' ? await findBanScope(client, ban.value) : undefined;
+    const spellings = scope?.spellings ?? [];
+    if (namesPage(ban)) printWarnings(io, { warnings: [wholeHostWarning] });
     if (!dryRun && !flags['keep-links'] && !flags.yes) {
       await showPreview(io, async () => {
-        const { bans, codes, examples } = await scan(client, io, wanted, { blocked: true, dryRun: true });
+        const { value, codes, examples } = await scan(client, io, { ...ban, dryRun: true });
         return [
-          `This bans the ${namesOf(bans)}, and blocks ${counted(codes.length, 'link')}.`,
+          `This bans the ${namesOf(ban, [value, ...spellings])}, and blocks ${counted(codes.length, 'link')}.`,
           ...exampleLines(examples, codes.length),
         ];
       });
-      if (namesPage(wanted[0])) await confirm(io);
+      if (namesPage(ban)) await confirm(io);
     }
-    const stored = dryRun ? wanted : await addAll(client, wanted);
-    const added = [...new Set(stored.map((ban) => ban.value))].map((value) => ({ kind: stored[0].kind, value }));
-    const {
-      bans,
-      codes,
-      warnings: aliasWarnings = [],
-    } = flags['keep-links'] ? unscanned(added) : await scan(client, io, added, { blocked: true, dryRun });
-    const domains = await domainsOfBan(client, stored[0]);
+    const stored = dryRun ? undefined : await addBan(client, ban);
+    const found = flags['keep-links'] ? undefined : await scan(client, io, { ...ban, dryRun });
+    const value = (stored ?? found ?? scope ?? ban).value;
+    const values = [value, ...(stored === undefined ? spellings : (stored.alsoBanned ?? []))];
+    const codes = found?.codes ?? [];
+    const domains = await domainsOfBan(client, ban);
     const summary = dryRun
-      ? `would ban the ${namesOf(bans)}, and block ${counted(codes.length, 'link')}`
-      : `banned the ${namesOf(bans)}, and blocked ${counted(codes.length, 'link')}`;
-    printResult(io, flags.output, { ...jsonOf(bans), codes, domains }, () => [...codes, summary].join('\n'));
-    const { kind, value } = stored[0];
-    const warnings = domains.map(
-      (name) => `while this host is banned, the domain ${name} ignores its rootUrl or notFoundUrl there`,
-    );
-    warnings.push(...gaps, ...remainingAfterBans(stored));
-    if (kind === 'owner' && codes.length === 0 && !flags['keep-links'])
-      warnings.push(`${value} owns no unblocked link; an owner is user:ID, team:NAME or a creator ID`);
-    printWarnings(io, { warnings: [...aliasWarnings, ...warnings] });
+      ? `would ban the ${namesOf(ban, values)}, and block ${counted(codes.length, 'link')}`
+      : `banned the ${namesOf(ban, values)}, and blocked ${counted(codes.length, 'link')}`;
+    printResult(io, flags.output, { ...jsonOf(ban, values), codes, domains }, () => [...codes, summary].join('\n'));
+    const warnings = [
+      ...(found?.warnings ?? []),
+      ...domains.map(
+        (name) => `while this host is banned, the domain ${name} ignores its rootUrl or notFoundUrl there`,
+      ),
+      ...(scope === undefined ? [] : ownerWarnings(scope, stored, found)),
+    ];
+    printWarnings(io, { warnings });
   },
 });
 
@@ -141,36 +134,49 @@ export const banRemove = command({
     const ban = checked(given);
     for (const name of ['dry-run', 'include-unconfirmed', 'fail-unconfirmed'] as const)
       if (flags[name] && !flags.unblock) throw new CliError('usage', `--${name} requires --unblock`);
-    const banned = (await client.listBans()).bans.filter(({ kind }) => kind === ban.kind).map(({ value }) => value);
-    // If the address itself is banned, the users who have it matter only if they are banned too.
-    const { bans } = await bansOf(client, ban, banned.includes(ban.value) ? banned : undefined);
-    const request = { blocked: false, ...(flags['include-unconfirmed'] && { includeUnconfirmed: true }) };
-    const preview = async (): Promise<Scanned> =>
-      scan(client, io, bans, { ...request, dryRun: true, asIfLifted: true });
+    const values = await bannedValuesOf(client, ban);
+    const request = { ...ban, blocked: false, ...(flags['include-unconfirmed'] && { includeUnconfirmed: true }) };
+    const preview = async (): Promise<Scanned> => scan(client, io, { ...request, dryRun: true, asIfLifted: true });
     const print = (result: Scanned, summary: string): void => {
       const { codes, unconfirmed, kept } = result;
-      printResult(io, flags.output, { ...jsonOf(result.bans), codes, unconfirmed, kept }, () =>
+      printResult(io, flags.output, { ...jsonOf(ban, values), codes, unconfirmed, kept }, () =>
         [...codes, summary].join('\n'),
       );
       for (const line of otherBlockLines(result)) io.err(line);
     };
+    const names = namesOf(ban, values);
     if (flags['dry-run']) {
       const result = await preview();
-      return print(result, `would unblock ${counted(result.codes.length, 'link')} of the ${namesOf(result.bans)}`);
+      return print(result, `would unblock ${counted(result.codes.length, 'link')} of the ${names}`);
     }
-    if (flags.unblock) await showPreview(io, async () => liftLines(await preview()));
-    const lifted = await liftAll(client, bans);
-    const notBanned = `the ${namesOf([bans[0]])} is not banned`;
-    // An earlier run may have been interrupted after it lifted the bans.
-    if (lifted.length === 0 && !flags.unblock) throw new CliError('notFound', notBanned);
-    const scanned = lifted.length === 0 ? bans : lifted;
-    const result = flags.unblock ? await scan(client, io, scanned, request) : unscanned(scanned);
-    const outcome = lifted.length === 0 ? notBanned : `lifted the ban of the ${namesOf(lifted)}`;
+    if (flags.unblock) await showPreview(io, async () => liftLines(names, await preview()));
+    const isLifted = await lift(client, ban);
+    const outcome = isLifted ? `lifted the ban of the ${names}` : `the ${names} is not banned`;
+    // An earlier run may have been interrupted after it lifted the ban.
+    if (!isLifted && !flags.unblock) throw new CliError('notFound', outcome);
+    const result = flags.unblock ? await scan(client, io, request) : unscanned;
     const effect = flags.unblock ? `unblocked ${counted(result.codes.length, 'link')}` : 'blocked links stay blocked';
     print(result, `${outcome}; ${effect}`);
     if (flags['fail-unconfirmed']) requireConfirmed(result);
   },
 });
+
+/** Says whom the ban of an owner misses. `stored` is undefined in a dry run, and `found` without a scan. */
+function ownerWarnings(
+  { value, uncovered, isPerson }: BanScope & Pick<Ban, 'value'>,
+  stored: Ban | undefined,
+  found: Scanned | undefined,
+): readonly string[] {
+  const warnings = uncovered.map(
+    (id) => `the ban does not cover ${id}, which has the same email address; if that is the same person, ban it too`,
+  );
+  warnings.push(...(stored?.remainingAccess ?? []).map(({ message }) => message), ...(stored?.warnings ?? []));
+  if (!isPerson && uncovered.length === 0 && value.includes('@'))
+    warnings.push(`no user has the address ${value}, so the ban does not cover a person who signs in with it later`);
+  if (found?.codes.length === 0)
+    warnings.push(`${value} owns no unblocked link; an owner is user:ID, team:NAME or a creator ID`);
+  return warnings;
+}
 
 /** @throws CliError if unconfirmed links stayed blocked */
 function requireConfirmed({ codes, unconfirmed }: Scanned): void {
@@ -179,8 +185,8 @@ function requireConfirmed({ codes, unconfirmed }: Scanned): void {
   throw new CliError('conflict', `${counted(unconfirmed.length, 'link')} stayed blocked; ${advice}`);
 }
 
-function liftLines({ bans, codes, examples }: Scanned): readonly string[] {
-  const summary = `This lifts the ban of the ${namesOf(bans)}, and unblocks ${counted(codes.length, 'link')}.`;
+function liftLines(names: string, { codes, examples }: Scanned): readonly string[] {
+  const summary = `This lifts the ban of the ${names}, and unblocks ${counted(codes.length, 'link')}.`;
   return [summary, ...exampleLines(examples, codes.length)];
 }
 
@@ -202,72 +208,41 @@ function checked({ kind, value }: Record<'kind' | 'value', string>): Ban {
   return { kind, value: value.trim() };
 }
 
-/**
- * Keys are often named after an email address, so an address stands for a user and for creator IDs. `gaps` has the
- * warnings about whom these bans miss.
- */
-async function bansOf(
-  client: Methods,
-  ban: Ban,
-  among?: readonly string[],
-): Promise<{ readonly bans: Bans; readonly gaps: readonly string[] }> {
-  if (ban.kind === 'host') return { bans: [ban], gaps: [] };
-  const selected = await selectOwner(client, ban.value, among);
-  const owner = { ...ban, value: selected.owner };
-  const typed = selected.literal.filter((text) => emailAddress.test(text));
-  const { spellings, uncovered, isPerson } = await findBanScope(client, [owner.value, ...typed]);
-  const gaps = uncovered.map(
-    (id) => `the ban does not cover ${id}, which has the same email address; if that is the same person, ban it too`,
-  );
-  gaps.push(...selected.warnings);
-  if (!isPerson && parseOwner(owner.value).kind === 'personAt')
-    gaps.push(`${owner.value} does not identify one person, so it is only a creator ID; see shortlink user list`);
-  else if (!isPerson && uncovered.length === 0 && owner.value.includes('@'))
-    gaps.push(`no user has the address ${owner.value}, so the ban does not cover a person who signs in with it later`);
-  return { bans: [owner, ...[...typed, ...spellings].map((value) => ({ kind: ban.kind, value }))], gaps };
+/** Returns the bans that the node lifts for this name, or else the name itself. */
+async function bannedValuesOf(client: Methods, { kind, value: text }: Ban): Promise<readonly string[]> {
+  if (kind === 'host')
+    return [(await client.blockMatchingLinks({ body: { kind, value: text, dryRun: true } })).value ?? text];
+  const { value, spellings } = await findBanScope(client, text);
+  const { bans } = await client.listBans();
+  const values = [value, ...spellings].filter((one) => bans.some((ban) => ban.kind === kind && ban.value === one));
+  return values.length === 0 ? [value] : values;
 }
 
-async function addAll(client: Methods, [first, ...others]: Bans): Promise<Bans> {
-  return Promise.all([addBan(client, first), ...others.map(async (ban) => addBan(client, ban))]);
-}
-
-/** Returns the bans that existed. */
-async function liftAll(client: Methods, bans: Bans): Promise<readonly Ban[]> {
-  const lifted: Ban[] = [];
-  for (const ban of bans) {
-    try {
-      await client.deleteBan(ban);
-      lifted.push(ban);
-    } catch (error) {
-      if (!(error instanceof CliError) || error.exit !== 'notFound') throw error;
-    }
+/** Returns whether the ban existed. */
+async function lift(client: Methods, ban: Ban): Promise<boolean> {
+  try {
+    await client.deleteBan(ban);
+    return true;
+  } catch (error) {
+    if (error instanceof CliError && error.exit === 'notFound') return false;
+    throw error;
   }
-  return lifted;
 }
 
-async function scan(
-  client: Methods,
-  io: Io,
-  bans: readonly Ban[],
-  request: Omit<BlockAll, keyof Ban>,
-): Promise<Scanned> {
+async function scan(client: Methods, io: Io, request: BlockAll): Promise<BlockResult> {
   const progress = longProgress(io);
   const onProgress = (count: number): void => progress(`scanning links: ${count} found`, 0, 0);
   try {
-    return await blockLinksOfBans(client, bans, { ...request, onProgress });
+    return await blockLinks(client, { ...request, onProgress });
   } finally {
     clearProgress(io);
   }
 }
 
-function unscanned(bans: readonly Ban[]): Scanned {
-  return { bans, codes: [], examples: [], unconfirmed: [], kept: 0 };
+function namesOf({ kind }: Ban, values: readonly string[]): string {
+  return values.map((value) => `${kind} ${value}`).join(' and the ');
 }
 
-function namesOf(bans: readonly Ban[]): string {
-  return bans.map(({ kind, value }) => `${kind} ${value}`).join(' and the ');
-}
-
-function jsonOf(bans: readonly Ban[]): Partial<Ban> & { readonly values: readonly string[] } {
-  return { ...bans[0], values: bans.map(({ value }) => value) };
+function jsonOf({ kind }: Ban, values: readonly string[]): object {
+  return { kind, value: values[0], values };
 }

@@ -9,9 +9,7 @@ import { counted } from '@shortlink/common/text/plural.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { normalizeHost } from '../../../services/links/fields/link-codes.ts';
 import { clientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
-import { findOwner } from '../../client/find-owner.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
@@ -89,7 +87,6 @@ export const domainAdd = command({
       );
     const links = await countLinks(client, defaultDomain);
     const domain = await putDomain(client, { name, aliases: [] }, flags);
-    if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
     printResult(io, flags.output, domain, () => domainTable([domain]));
     io.err(
       `${name} now serves only links created with --domain ${name}; links of the default domain no longer resolve on this host${links ? ` (${counted(links, 'link')})` : ''}`,
@@ -107,7 +104,6 @@ export const domainUpdate = command({
     const client = clientOf(apiOf(flags));
     const before = await existingDomain(client, nameOf(args));
     const domain = await putDomain(client, before, flags);
-    if (flags.creator.length > 0) await checkOwners(apiOf(flags), io, exactCreatorsOf(domain));
     printResult(io, flags.output, domain, () => domainTable([domain]));
     printWarnings(io, domain);
   },
@@ -200,11 +196,6 @@ function retiredNotice(host: string, domain: string): string {
   return `${host} is retired from the domain ${domain}, and returns 404; to let it serve other links, run: shortlink domain release ${shellWord(host)}`;
 }
 
-/** Omits the prefixes. */
-function exactCreatorsOf({ creators = [] }: Domain): readonly string[] {
-  return creators.filter((creator) => !creator.endsWith('*'));
-}
-
 export function nameOf({ host }: { readonly host: string }): string {
   const name = normalizeHost(host);
   if (name !== undefined) return name;
@@ -222,10 +213,9 @@ async function existingDomain(client: Methods, name: string): Promise<Domain> {
 }
 
 async function putDomain(client: Methods, before: Domain, flags: Settings): Promise<Domain> {
-  const creators = itemsOf(flags.creator);
   const body = {
     aliases: itemsOf(flags.alias) ?? before.aliases,
-    creators: creators && (await Promise.all(creators.map(async (text) => findOwner(client, text.trim())))),
+    creators: itemsOf(flags.creator)?.map((text) => text.trim()),
     reservedCodes: itemsOf(flags.reserve),
     rootUrl: (flags['root-url'] ?? before.rootUrl) || undefined,
     notFoundUrl: (flags['not-found-url'] ?? before.notFoundUrl) || undefined,

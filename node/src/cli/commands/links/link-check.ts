@@ -20,8 +20,7 @@ import { blockedVerdict, isInconclusive } from '../../../services/links/link-che
 import type { Verdict } from '../../../services/links/link-check/check-destinations.ts';
 import { version } from '../../../telemetry/version.ts';
 import { clientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
-import { apiOf, clientFlags } from '../../client/client-flags.ts';
+import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { longProgress } from '../../output/long-progress.ts';
 import { printResult } from '../../output/print-result.ts';
 
@@ -100,6 +99,7 @@ export const linkCheck = command({
       needsUnit: true,
       help: 'Delay between two requests to the same host.',
     },
+    ...teamFlags,
     ...clientFlags,
     timeout: { ...clientFlags.timeout, help: 'Timeout for each request.' },
   },
@@ -113,7 +113,6 @@ export const linkCheck = command({
     const progress = longProgress(io);
     const hosts = new HostLists(await client.getDestinationPolicy());
     const links = await readCandidates(client, flags, (count) => progress(`${count} links read`, 0, 0));
-    if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const requested = links.flatMap(({ opened }) => opened);
     const verdicts = await checkFromHere(new Set(requested.map(({ url }) => url)), flags['allow-network'], {
       hosts,

@@ -4,9 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
-import { findRecipient } from '../../client/find-owner.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { ownerNames } from '../../output/owner-names.ts';
 import { printResult } from '../../output/print-result.ts';
@@ -20,7 +18,7 @@ export const linkTransfer = command({
   path: ['link', 'transfer'],
   summary: 'Transfer one link, or all links of an owner',
   details: [
-    'An owner is user:ID, team:NAME or another creator ID. Administrators can also specify a user’s email address.',
+    'An owner is a person’s email address or ID, team:NAME, or another creator ID.',
     'Expired links are transferred too. Deleted links keep their owner, and are listed in a warning.',
     'An interrupted transfer can be repeated. Blocked links stay with their owner, and the command then exits with 1.',
   ],
@@ -46,16 +44,12 @@ export const linkTransfer = command({
     for (const name of ['dry-run', 'move-reports'] as const)
       if (flags[name] && code !== undefined) throw new CliError('usage', `--${name} requires --from`);
     const client = warningClientOf(apiOf(flags), io);
-    const to = await findRecipient(client, io, flags.to);
-    const toName = (await ownerNames(client, [to]))(to);
-    await checkOwners(apiOf(flags), io, [to]);
-    if (code !== undefined) {
-      const link = await client.transferLink({ body: { code, creatorId: to } });
-      printResult(io, flags.output, link, () => `transferred ${link.code} to ${toName}`);
-      printWarnings(io, link);
-      return;
-    }
-    await transferAll(apiOf(flags), io, { ...flags, from: defined(flags.from, '--from'), to, toName });
+    if (code === undefined)
+      return transferAll(apiOf(flags), io, { ...flags, from: defined(flags.from, '--from'), to: flags.to });
+    const link = await client.transferLink({ body: { code, creatorId: flags.to } });
+    const toName = (await ownerNames(client, [link.creatorId]))(link.creatorId);
+    printResult(io, flags.output, link, () => `transferred ${link.code} to ${toName}`);
+    printWarnings(io, link);
   },
 });
 

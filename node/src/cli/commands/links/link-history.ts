@@ -4,7 +4,6 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { clientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
 import { cells } from '../../output/cells.ts';
@@ -103,7 +102,6 @@ export const linkTrash = command({
     const rows = page.links.map(({ code, removedAt, reason, removedBy, url }) =>
       cells(code, removedAt, reason, removedBy && nameOf(removedBy), url),
     );
-    if (rows.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     const more = page.nextCursor === undefined ? '' : `\nmore: --cursor ${page.nextCursor}`;
     printResult(io, flags.output, page, () => renderTable(['code', 'removed', 'reason', 'by', 'url'], rows) + more);
   },

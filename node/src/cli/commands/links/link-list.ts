@@ -6,7 +6,6 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isForbidden, queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, readFlags, teamFlags } from '../../client/client-flags.ts';
 import { requireWhole } from '../../client/whole-results.ts';
 import type { Completeness } from '../../client/whole-results.ts';
@@ -55,7 +54,6 @@ export const linkList = command({
     printResult(io, flags.output, { links, cursor, nextCursor: cursor, complete: incomplete === undefined }, () =>
       linkListText(links, cursor),
     );
-    if (links.length === 0) await checkOwners(apiOf(flags), io, [creatorId], { printsWarnings: true });
     age.print(io);
     if (incomplete !== undefined) requireWhole(incomplete);
   },

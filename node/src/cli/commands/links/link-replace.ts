@@ -23,7 +23,6 @@ import { limits } from '@shortlink/common/limits.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { isForbidden, queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { createUndoFile, readUndoFile, recordRejection } from '../../client/undo-file.ts';
 import { requireWhole } from '../../client/whole-results.ts';
@@ -84,7 +83,6 @@ export const linkReplace = command({
     const { edits, skipped } = await (undo === undefined
       ? plan(find, typedReplacement(args), io)
       : planUndo(find, undo, io));
-    if (edits.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     if (flags['dry-run'])
       return printResult(io, output, { dryRun: true, edits, skipped }, () => previewText(edits, 'would'));
     if (edits.length > 0 && io.ask !== undefined && !flags.yes) {

@@ -11,7 +11,6 @@ import { maxLabels } from '@shortlink/common/links/link-attributes.ts';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import { queryClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { timestampOf } from '../../client/typed-time.ts';
 import { requireWhole } from '../../client/whole-results.ts';
@@ -105,7 +104,6 @@ export const linkSearch = command({
     const result = { links, nextCursor: cursor, complete, truncated, truncatedAt, unusedCaveat };
     printResult(io, flags.output, result, () => resultText(links, cursor, column));
     if (note !== undefined) io.err(`note: ${note}`);
-    if (links.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']], { printsWarnings: true });
     requireWhole(result);
   },
 });
@@ -129,7 +127,6 @@ export const linkTags = command({
         : await client.listTags({ ...query, limit: flags.limit });
     const rows = result.tags.map(({ tag, count }) => cells(tag, count));
     printResult(io, flags.output, result, () => renderTable(['tag', 'links'], rows));
-    if (rows.length === 0) await checkOwners(apiOf(flags), io, [flags['creator-id']]);
     requireWhole(result);
   },
 });

@@ -7,7 +7,6 @@ import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { Api } from '../../client/api-client.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { ackFlags, apiOf, checkHeaderValue, clientFlags, readFlags, teamFlags } from '../../client/client-flags.ts';
 import { expiryFlags, expiryOf } from '../../client/expiry-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
@@ -98,9 +97,6 @@ export const linkCreate = command({
       ...attributesOfFlags(flags),
       ...(await optionsOfFlags(flags)),
     };
-    // Scripts create links for free-form creators, and further requests would count towards their rate limit.
-    if (io.ask !== undefined)
-      await checkOwners(apiOf(flags), io, [body.creatorId], { mayBeNew: true, printsWarnings: true });
     const known: { shortUrl?: string } = {};
     const onShortUrl = (url: string): void => void (known.shortUrl = url);
     const link = await clientOf({ ...apiOf(flags), onShortUrl }).createLink({

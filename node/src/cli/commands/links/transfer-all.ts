@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers all links of an owner, and optionally their shared reports (`shortlink link transfer --from`).
 import type { SharedReport } from '@shortlink/client/api.gen.ts';
+import { creatorIdsOf, recipientName } from '@shortlink/client/owners.ts';
 import { reportSubject } from '@shortlink/client/shared-reports.ts';
 import { previewOwners, transferOwners } from '@shortlink/client/transfer-owners.ts';
 import type { OwnersPreview } from '@shortlink/client/transfer-owners.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { visibleText } from '@shortlink/common/cli/visible-text.ts';
+import { teamPrefix } from '@shortlink/common/people/team-names.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
-import { clientOf, warningClientOf } from '../../client/api-client.ts';
+import { clientOf } from '../../client/api-client.ts';
 import type { Api } from '../../client/api-client.ts';
-import { checkOwners } from '../../client/check-owners.ts';
-import { selectOwner } from '../../client/find-owner.ts';
 import { longProgress } from '../../output/long-progress.ts';
+import { ownerNames } from '../../output/owner-names.ts';
 import { exampleLines, showPreview } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
@@ -20,7 +21,6 @@ import { printWarnings } from '../../output/print-warnings.ts';
 interface Request {
   readonly from: string;
   readonly to: string;
-  readonly toName: string;
   readonly 'dry-run': boolean;
   readonly 'move-reports': boolean;
   readonly output: Parameters<typeof printResult>[1];
@@ -28,24 +28,30 @@ interface Request {
 
 /** @throws CliError */
 export async function transferAll(api: Api, io: Io, request: Request): Promise<void> {
-  const { from, to, toName, output } = request;
-  const { owner, literal, personIds, warnings } = await selectOwner(warningClientOf(api, io), from);
-  // The node would warn that the address alone misses the person's links, but their creator IDs are included.
-  const client = literal.length > 0 ? clientOf(api) : warningClientOf(api, io);
-  const sources = [...new Set([...literal, owner, ...personIds])].filter((id) => id !== to);
+  const { from, to, output } = request;
+  const lookups = clientOf(api);
+  const idsOf = async (name: string): Promise<readonly string[]> =>
+    creatorIdsOf(lookups, name, (message) => new CliError('usage', message));
+  const [toId = to] = await idsOf(to);
+  const toName = (await ownerNames(lookups, [toId]))(toId);
+  const sources = (await idsOf(from)).filter((id) => id !== toId);
   if (sources.length === 0) throw new CliError('usage', '--from and --to name the same owner');
-  printWarnings(io, { warnings });
-  await checkOwners(api, io, [owner]);
+  // Another team's selection would hide the shared reports of these links.
+  const isOfTeam = api.team !== undefined && from === teamPrefix + api.team;
+  const client = clientOf(isOfTeam ? api : { ...api, team: undefined });
   if (request['dry-run']) {
-    const preview = await previewOwners(client, sources, { to });
+    const preview = await previewOwners(client, sources, { to: toId });
     return printResult(io, output, { ...preview, dryRun: true }, () =>
-      previewLines(preview, request, 'would').join('\n'),
+      previewLines(preview, request, toName, 'would').join('\n'),
     );
   }
-  await showPreview(io, async () => previewLines(await previewOwners(client, sources, { to }), request, 'will'));
+  await showPreview(io, async () =>
+    previewLines(await previewOwners(client, sources, { to: toId }), request, toName, 'will'),
+  );
   const progress = longProgress(io);
   const { problems, ...result } = await transferOwners(client, sources, {
-    to,
+    to: recipientName(to, toId),
+    toId,
     movesReports: request['move-reports'],
     onAliases: (lines) => printWarnings(io, { warnings: lines }),
     isGone: (error) => error instanceof CliError && error.exit === 'notFound',
@@ -77,7 +83,8 @@ export async function transferAll(api: Api, io: Io, request: Request): Promise<v
 
 function previewLines(
   { transferred, examples, blocked, removed, failures, reports = [] }: OwnersPreview,
-  { toName, 'move-reports': movesReports }: Request,
+  { 'move-reports': movesReports }: Request,
+  toName: string,
   verb: 'will' | 'would',
 ): readonly string[] {
   const skipped = blocked.length + removed.length;

@@ -3,8 +3,6 @@
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { isPersonName } from '@shortlink/common/people/owner-names.ts';
-import { checkOwners } from '../../client/check-owners.ts';
 import { apiOf, clientFlags, grpcFlags } from '../../client/client-flags.ts';
 import { codesOf } from '../../client/typed-codes.ts';
 import { clusterTimeoutMs, untilStopped } from '../../output/until-stopped.ts';
@@ -59,8 +57,6 @@ export const watchCommand = command({
     const tls = tlsContextOf(flags);
     await untilStopped(io, async ({ signal, waits, outDrained }) => {
       const api = { ...apiOf({ ...flags, timeout: clusterTimeoutMs }), signal };
-      const checked = watched.creators.filter((id) => io.ask !== undefined || isPersonName(id));
-      await checkOwners(api, io, checked, { mayBeNew: true });
       await followChanges({
         addresses: async () => grpcAddresses(flags.grpc, api),
         metadata,

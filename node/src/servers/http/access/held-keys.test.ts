@@ -243,8 +243,8 @@ test.each([false, true])(
 );
 
 test('a ban of user:ID that predates the key can be lifted', async () => {
-  const { admin, addPerson, id } = await startPeople();
-  const ban = await admin.putBan({ kind: 'owner', value: `user:${id}` });
+  const { api, admin, addPerson, id } = await startPeople();
+  const ban = await api.bans.add({ kind: 'owner', value: `user:${id}` }, { deadlineMs: Infinity });
   await addPerson();
   await admin.deleteBan(ban);
   expect(await admin.listBans()).toEqual({ bans: [] });

@@ -92,8 +92,8 @@ test('the audit log keeps how a person signed in at the time', async () => {
 });
 
 test.each([true, undefined])('an invitation with adopt %j reports what its address owns', async (adopt) => {
-  const { admin, accept, id } = await startPeople();
-  const { code } = await admin.createLink({ body: { url, creatorId: email } });
+  const { api, admin, accept, id } = await startPeople();
+  const { code } = await api.links.create({ url, creatorId: email }, options);
   await admin.setTeam({ name: 'sales', body: { members: [email] } });
   const holdings = { links: 1, teams: ['sales'] };
   expect(await admin.getAdoptable({ email })).toMatchObject({ adoptable: holdings });
@@ -170,14 +170,12 @@ describe('an owner', () => {
   });
 
   test('that a program uses for its customer stays literal, even while people cannot be read', async () => {
-    const { api, admin, invite, id } = await startPeople();
+    const { api, admin, invite, using } = await startPeople();
     await invite();
-    expect((await admin.createLink({ body: { url, creatorId: email } })).warnings?.join()).toContain(
-      `use person:${id}`,
-    );
+    const program = using(await admin.createApiKey({ body: { name: 'shop', role: 'editor' } }));
     vi.spyOn(api.users, 'find').mockRejectedValue(new ServiceError('unavailable', 'no quorum'));
     for (const creatorId of [email, `user:${'a'.repeat(24)}`])
-      expect(await admin.createLink({ body: { url, creatorId } })).toMatchObject({ creatorId });
+      expect(await program.createLink({ body: { url, creatorId } })).toMatchObject({ creatorId });
   });
 
   test('that is stored as a literal address survives a replaced list and an undone transfer', async () => {
@@ -186,7 +184,7 @@ describe('an owner', () => {
     expect(await admin.setTeam({ name: 'sales', body: { members: [email, 'app'] } })).toMatchObject({
       members: [email, 'app'],
     });
-    const { code } = await admin.createLink({ body: { url, creatorId: email } });
+    const { code } = await api.links.create({ url, creatorId: email }, options);
     await admin.transferLink({ body: { code, creatorId: 'app' } });
     expect(await admin.transferLink({ body: { code, creatorId: email, ifCreatorId: 'app' } })).toMatchObject({
       creatorId: email,

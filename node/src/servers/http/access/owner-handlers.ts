@@ -56,8 +56,10 @@ async function resolveOwners(
   });
   if (!previewsBan) return { owners };
 
-  const bannedIds = bannedValues(await services.bans.list(options), 'owner');
-  return { owners, banScope: banScopeOf(candidates, names, bannedIds) };
+  const text = names[0]?.trim();
+  if (text === undefined) throw new ServiceError('invalid', 'the preview of a ban needs a name', { field: 'name' });
+  const isBanned = bannedValues(await services.bans.list(options), 'owner').includes(text);
+  return { owners, banScope: await banScopeOf(services, text, isBanned, options) };
 }
 
 /** Reveals only what the lists of people, teams and keys would show to the caller, and the caller's own entry. */

@@ -113,14 +113,14 @@ test("a contributor cannot change another owner's link, and the error explains w
 });
 
 const creatorId = 'team:ops';
+const importLink = async () => admin.importLinks({ body: { links: [{ url, code: 'a', creatorId }] } });
 test.each<[string, () => Promise<unknown>]>([
-  ['the link a', async () => admin.createLink({ body: { url, code: 'a', creatorId } })],
+  ['the link a', importLink],
+  ['the link a in the trash', async () => importLink().then(async () => admin.deleteLink({ code: 'a' }))],
   [
-    'the link a in the trash',
-    async () =>
-      admin.createLink({ body: { url, code: 'a', creatorId } }).then(async () => admin.deleteLink({ code: 'a' })),
+    'the API key "team:ops"',
+    async () => admin.createApiKey({ body: { name: creatorId, role: 'member', application: true } }),
   ],
-  ['the API key "team:ops"', async () => keyOf(creatorId)],
   [
     'the API key "ci"',
     async () => admin.createApiKey({ body: { name: 'ci', grants: [`read creatorId=${creatorId}`] } }),

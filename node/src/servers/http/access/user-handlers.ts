@@ -125,7 +125,10 @@ async function listWithKeys(
   };
 }
 
-/** A ban names creator IDs, and only someone who began with single sign-on gets theirs back after a deletion. */
+/**
+ * A ban names creator IDs, and only someone who began with single sign-on gets theirs back after a deletion.
+ * The ban of anyone else with an account therefore passes to the ID with which that account would return.
+ */
 async function endingBan(
   { bans, users }: PeopleServices,
   user: User,
@@ -134,8 +137,10 @@ async function endingBan(
   const banned = bannedValues(await bans.list(options), 'owner');
   const nextId = `${userPrefix}${users.idOf(user)}`;
   if (!banned.includes(creatorIdOf(user)) || banned.includes(nextId)) return [];
-  const advice = user.invited ? 'ban them again then' : `to keep it, ban the owner ${nextId}`;
-  return [`the ban of ${describePerson(user)} ends if they return, because they get a new ID; ${advice}`];
+  if (user.invited)
+    return [`the ban of ${describePerson(user)} ends if they return, because they get a new ID; ban them again then`];
+  await bans.add({ kind: 'owner', value: nextId }, options);
+  return [];
 }
 
 async function updateUser(

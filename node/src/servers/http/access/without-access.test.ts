@@ -17,10 +17,10 @@ test('a transfer to a disabled person, and adding them to a team, warn that they
 });
 
 test('an address that owns links, but selects nobody, receives more only with a warning', async () => {
-  const { admin, singleSignOn } = await startPeople();
+  const { api, singleSignOn } = await startPeople();
   const url = 'https://example.com/';
   const creatorId = 'bob@example.com';
-  expect(await admin.createLink({ body: { url, creatorId } })).not.toHaveProperty('warnings');
+  await api.links.create({ url, creatorId }, { deadlineMs: Infinity });
   const ann = await singleSignOn({ groups: ['admins'] });
   const { code } = await ann.createLink({ body: { url } });
   const warned = { warnings: [`"${creatorId}" matches no person, so it is a literal creator ID`] };

@@ -30,12 +30,16 @@ export function attentionHandlers(
     if (view === 'all') return attention.list({ limit, creatorId }, options);
     const responsibility = await responsibilityOf(defined(principal, 'principal'), teams, options);
     if (view !== 'unknownCodes')
-      return attention.tasks({ limit, creatorId, onlyOwn: view === 'mine' }, responsibility, options);
+      return attention.tasks(
+        { limit, creatorId: creatorId ?? principal?.selectedOwner, onlyOwn: view === 'mine' },
+        responsibility,
+        options,
+      );
     if (creatorId !== undefined)
       throw new ServiceError('invalid', 'the codes of the view unknownCodes have no owner', { field: 'creatorId' });
     if (!responsibility.changesAll)
       throw new ServiceError('forbidden', 'listing unknown codes requires permission to change all links');
-    return attention.unknownCodes(limit, domain, options);
+    return attention.unknownCodes(limit, domain, { deadlineMs: options.deadlineMs });
   };
   return {
     listAttention: async (input, context) => {
@@ -68,7 +72,6 @@ export function attentionHandlers(
   };
 }
 
-/** It covers all of the caller's teams, whichever is selected, because the caller could select any of them. */
 function changesLinks(principal: Principal): boolean {
   return missingPermission(principal, [write('links', 'all')]) === undefined;
 }

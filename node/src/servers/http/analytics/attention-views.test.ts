@@ -25,12 +25,12 @@ async function withOwners() {
   return fixture;
 }
 
-test('a task reaches the owner of its link or suggestion, and their team, whichever is selected', async () => {
+test('a task reaches the owner of its link or suggestion, and their team, unless another is selected', async () => {
   const { api, listed, clientOf } = await withOwners();
   const [promo, menu, off] = ['5 promo1O addAlias', '4 mneu addAlias', '3 off edit'];
   for (const [name, role, team, mine, fixable] of [
     ['ann', 'member', undefined, [promo, menu], [promo, menu]],
-    ['ann', 'member', 'shop', [promo, menu], [promo, menu]],
+    ['ann', 'member', 'shop', [menu], [menu]],
     ['bob', 'contributor', undefined, [off], [off]],
     ['cat', 'contributor', undefined, [], []],
     ['ann', 'viewer', undefined, [], []],
@@ -188,10 +188,7 @@ test('a member can undo the dismissal of their own misprint without repeating th
 test('creatorId limits a view to one owner, and reveals no other', async () => {
   const { clientOf } = await withOwners();
   for (const [name, role, view, creatorId, codes] of [
-    ['ann', 'member', 'mine', 'team:shop', ['mneu']],
     ['ann', 'member', 'fixable', 'ann', ['promo1O']],
-    ['ann', 'member', 'fixable', 'bob', []],
-    ['ann', 'member', 'all', 'bob', []],
     ['eve', 'editor', 'fixable', 'bob', ['off']],
     ['vi', 'viewer', 'all', 'bob', ['off']],
   ] as const) {
@@ -201,6 +198,10 @@ test('creatorId limits a view to one owner, and reveals no other', async () => {
       `${role} ${view} ${creatorId}`,
     ).toEqual(codes);
   }
+  for (const view of ['fixable', 'all'] as const)
+    await expect((await clientOf('ann', 'member')).listAttention({ view, creatorId: 'bob' })).rejects.toMatchObject({
+      status: 403,
+    });
   const unknown = (await clientOf('eve', 'editor')).listAttention({ view: 'unknownCodes', creatorId: 'bob' });
   await expect(unknown).rejects.toMatchObject({ status: 422, field: 'creatorId' });
 });

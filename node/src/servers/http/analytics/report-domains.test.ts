@@ -182,7 +182,8 @@ test('a member shares and counts only their own links of a domain', async () => 
   const { admin, using, share, totalOf } = await start();
   const bob = using(await admin.createApiKey({ body: { name: 'bob', role: 'member', creatorId: 'bob' } }));
   expect(await totalOf(await bob.createSharedReport({ body: { allLinks: true, domain: cafe } }))).toBe(0);
-  for (const query of [{}, { creatorId: 'ann' }]) expect((await bob.listReportDomains(query)).domains).toEqual([]);
+  expect((await bob.listReportDomains({})).domains).toEqual([]);
+  expect(await statusOf(bob.listReportDomains({ creatorId: 'ann' }))).toBe(403);
   const { id } = await share({ allLinks: true, domain: cafe });
   expect(await statusOf(bob.updateSharedReport({ id, body: { domain: bank } }))).toBe(404);
 });

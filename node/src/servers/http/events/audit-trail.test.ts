@@ -165,7 +165,7 @@ describe('access changes', () => {
     await send('PUT', 'bans/host/Phish.Example');
     await send('POST', 'links:blockMatching', { kind: 'host', value: 'https://phish.example/login?id=1' });
     await send('DELETE', 'bans/host/phish.example');
-    const restrictions = { creators: ['team:brand'], reservedCodes: ['login'] };
+    const restrictions = { creators: ['brand-app'], reservedCodes: ['login'] };
     await send('PUT', 'domains/go.example', restrictions);
     expect(await changes()).toMatchObject([
       { target: 'host:phish.example', details: { banned: true } },

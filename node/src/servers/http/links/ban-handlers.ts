@@ -2,41 +2,33 @@
 // Implements the operations on bans.
 import type { banOperations } from '@shortlink/api/resources/bans.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { isPersonName } from '@shortlink/common/people/owner-names.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { Webhooks } from '../../../services/admin/webhooks/webhooks.ts';
 import { checkBan } from '../../../services/links/bans/bans.ts';
-import type { BanService } from '../../../services/links/bans/bans.ts';
 import { bannedValues } from '../../../services/links/write/restrictions.ts';
-import { belongingsOf } from '../../../services/people/directory.ts';
-import type { PeopleStores } from '../../../services/people/directory.ts';
-import type { Owners, OwnerUse } from '../../../services/people/owners.ts';
+import { banScopeOf } from '../../../services/people/ban-scope.ts';
+import type { BanStores } from '../../../services/people/ban-scope.ts';
 import { listedAt } from '../../../services/people/people.ts';
 import { remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
 import type { RemainingAccess } from '../../../services/people/remaining-access.ts';
-import { distinct, union } from '../../../services/people/user-record.ts';
+import { distinct } from '../../../services/people/user-record.ts';
 import { unlessEmpty } from '../access/user-json.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
 
 type Ban = Parameters<typeof checkBan>[0];
 
-interface Services extends PeopleStores {
+interface Services extends BanStores {
   readonly clock: Clock;
-  readonly bans: BanService;
-  readonly owners: Owners;
   readonly webhooks: Webhooks;
 }
-
-/** Only administrators change bans. */
-const viewer = { seesPeople: true };
 
 export function banHandlers(stores: Services): Handlers<typeof banOperations> {
   const { bans } = stores;
   return {
     listBans: async (_input, { options }) => ({ bans: await bans.list(options) }),
     putBan: async (given, { options, describeChange }) => {
-      const { ban, others, warning } = await resolveBan(stores, given, 'exact', options);
+      const { ban, others } = await expand(stores, given, false, options);
       describeChange(targetOf(ban), { banned: true, alsoBanned: unlessEmpty(others) });
       const added = await bans.add(ban, options);
       if (ban.kind === 'host') return added;
@@ -46,15 +38,12 @@ export function banHandlers(stores: Services): Handlers<typeof banOperations> {
         ...added,
         alsoBanned: unlessEmpty(others),
         remainingAccess: unlessEmpty(remaining),
-        warnings: unlessEmpty(union([warning], warnings)),
+        warnings: unlessEmpty(warnings),
       };
     },
     deleteBan: async (given, { options, describeChange }) => {
       const listed = bannedValues(await bans.list(options), given.kind);
-      // A ban can predate the person's key or a merge, and then has a former ID.
-      const { ban, others } = listed.includes(given.value)
-        ? { ban: given, others: [] }
-        : await resolveBan(stores, given, 'preview', options);
+      const { ban, others } = await expand(stores, given, true, options);
       const values = [ban.value, ...others].filter((value) => listed.includes(value));
       describeChange(targetOf(ban), {
         banned: false,
@@ -63,9 +52,9 @@ export function banHandlers(stores: Services): Handlers<typeof banOperations> {
       for (const value of unlessEmpty(values) ?? [ban.value]) await bans.remove({ kind: ban.kind, value }, options);
     },
     blockMatchingLinks: async ({ body: { blocked = true, dryRun = false, ...given } }, { options, describeChange }) => {
-      // Blocked links keep a former ID after a merge.
-      const { ban } = await resolveBan(stores, given, blocked ? 'exact' : 'import', options);
-      const scan = { ...given, ...ban };
+      // The first page has already checked the name.
+      const { ban, others } = await expand(stores, given, !blocked || Boolean(given.cursor), options);
+      const scan = { ...given, ...ban, others };
       describeChange(targetOf(scan), {
         blocked,
         dryRun,
@@ -80,18 +69,17 @@ export function banHandlers(stores: Services): Handlers<typeof banOperations> {
   };
 }
 
-/** For `person:`, `others` has that person's further creator IDs. */
-async function resolveBan(
+/** `others` has the further creator IDs of an owner. */
+async function expand(
   stores: Services,
-  { kind, value }: Ban,
-  use: OwnerUse,
+  given: Ban,
+  mayBeStale: boolean,
   options: RequestOptions,
-): Promise<{ readonly ban: Ban; readonly others: readonly string[]; readonly warning?: string | undefined }> {
-  if (kind === 'host') return { ban: { kind, value }, others: [] };
-  const text = value.trim();
-  const { creatorId, person, warning } = await stores.owners.resolve(text, use, { ...options, viewer });
-  const ids = person && isPersonName(text) ? (await belongingsOf(stores, person, options)).creatorIds : [];
-  return { ban: { kind, value: creatorId }, others: ids.slice(1), warning };
+): Promise<{ readonly ban: Ban; readonly others: readonly string[] }> {
+  const { kind, value: text } = checkBan(given);
+  if (kind === 'host') return { ban: { kind, value: text }, others: [] };
+  const { value, spellings } = await banScopeOf(stores, text, mayBeStale, options);
+  return { ban: { kind, value }, others: spellings };
 }
 
 /** Finds who can still write. The ban is already stored, so a failure is only a warning. */
@@ -107,12 +95,7 @@ async function unbanned(
     const lists = (person ? [person] : await listedAt(stores, [creatorId], options)).map(async (one) =>
       remainingAccess(stores, one, [withdrawal], options),
     );
-    const remaining = distinct((await Promise.all(lists)).flat());
-    const isMissed = remaining.some(({ kind }) => kind === 'user');
-    return {
-      remaining,
-      warnings: isMissed ? await stores.owners.addressWarnings([creatorId], { ...options, viewer }) : [],
-    };
+    return { remaining: distinct((await Promise.all(lists)).flat()), warnings: [] };
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
     return {

@@ -1,22 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the operations on domains.
+import { read, write } from '@shortlink/api/permissions.ts';
 import type { domainOperations } from '@shortlink/api/resources/domains.ts';
+import { teamPrefix } from '@shortlink/common/people/team-names.ts';
 import type { DomainService, SavedDomain } from '../../../services/links/domains/domains.ts';
 import { defaultAddressOf } from '../../../services/links/domains/short-urls.ts';
 import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
+import { admits } from '../../../services/links/write/restrictions.ts';
+import type { Teams } from '../../../services/people/teams.ts';
+import type { Principal } from '../../auth/principals.ts';
+import { isInTeam } from '../../auth/team-principals.ts';
 import { describeDomain } from '../../shared/describe-change.ts';
-import type { Handlers } from '../request/handler.ts';
+import type { Handlers, RequestOptions } from '../request/handler.ts';
 
-export function domainHandlers(domains: DomainService, shortUrls: ShortUrls): Handlers<typeof domainOperations> {
+export function domainHandlers(
+  { domains, teams }: { readonly domains: DomainService; readonly teams: Teams },
+  shortUrls: ShortUrls,
+): Handlers<typeof domainOperations> {
   return {
     listDomains: async (_input, { options, principal }) => {
       const seesAll = principal?.scope === 'admin' || principal?.isAuditor === true;
       const hidden = seesAll ? {} : { creators: undefined, reservedCodes: undefined };
       const map = await domains.list(options);
+      const isLimited =
+        principal !== undefined && !principal.may(read('links', 'all')) && !principal.may(write('links', 'all'));
+      const listed = isLimited ? await usableBy(principal, map.domains, teams, options) : map.domains;
       return {
-        domains: map.domains.map((domain) => ({ ...withoutSite(domain), ...hidden })),
-        retiredHosts: map.retiredHosts?.map(({ host, domain }) => ({ host, domain })),
-        sharedHosts: map.sharedHosts,
+        domains: listed.map((domain) => ({ ...withoutSite(domain), ...hidden })),
+        retiredHosts: isLimited ? undefined : map.retiredHosts?.map(({ host, domain }) => ({ host, domain })),
+        sharedHosts: isLimited ? undefined : map.sharedHosts,
         ...defaultAddressOf(shortUrls.baseIn(map)),
       };
     },
@@ -45,6 +57,22 @@ export function domainHandlers(domains: DomainService, shortUrls: ShortUrls): Ha
       return released;
     },
   };
+}
+
+/** Returns the domains that accept the links of a principal or its teams. The others would reveal other customers. */
+async function usableBy(
+  principal: Principal,
+  domains: readonly SavedDomain[],
+  teams: Teams,
+  options: RequestOptions,
+): Promise<readonly SavedDomain[]> {
+  if (domains.every(({ creators = [] }) => creators.length === 0)) return domains;
+  const own = (await teams.list(options)).filter((team) => isInTeam(principal, team));
+  const owners = [principal.creatorId, principal.memberId, ...own.map(({ name }) => teamPrefix + name)];
+  return domains.filter(
+    ({ creators = [] }) =>
+      owners.some((id = '') => admits(creators, id)) || creators.some((id) => principal.may(write('creatorId', id))),
+  );
 }
 
 /** The site has its own operations. */

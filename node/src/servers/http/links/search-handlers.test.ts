@@ -96,9 +96,9 @@ test('a member sees only their own links and tags, and a viewer sees all', async
   const [asMember, asViewer] = [await keyFor('member'), await keyFor('viewer')];
   const own = [expect.objectContaining({ code: 'ann' })];
   expect(await asMember(`${search}?limit=1&creatorId=`)).toEqual({ links: own, complete: true });
-  expect(await asMember(`${search}?creatorId=bob`)).toEqual({ links: [], complete: true });
+  expect(await asMember(`${search}?creatorId=bob`)).toMatchObject({ status: 403 });
   expect(await asMember('/api/v1/links:export?creatorId=ann')).toMatchObject({ links: own });
-  expect(await asMember('/api/v1/links:export?creatorId=bob')).toEqual({ links: [] });
+  expect(await asMember('/api/v1/links:export?creatorId=bob')).toMatchObject({ status: 403 });
   expect(await asMember('/api/v1/tags')).toMatchObject({ tags: ['ann', 'shared'].map((tag) => ({ tag, count: 1 })) });
   expect(await asMember('/api/v1/creators')).toMatchObject({ creators: [{ creatorId: 'ann', count: 1 }] });
   expect(await asViewer('/api/v1/creators?status=active')).toMatchObject({

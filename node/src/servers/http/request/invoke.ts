@@ -8,6 +8,7 @@ import { ackHeader } from '@shortlink/common/data/ack-level.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { userIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { Acks } from '../../../services/data/acks/acks.ts';
+import { needsLookup } from '../../../services/people/owners.ts';
 import type { Owners } from '../../../services/people/owners.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { trackingWrites } from '../../../services/shared/request-writes.ts';
@@ -28,7 +29,7 @@ import type { JsonBody } from './body.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 import type { Context, DescribeChange, RequestMessage } from './handler.ts';
 import { longListJson } from './long-list-json.ts';
-import { ownerFieldsOf, resolveOwnerFields, withWarnings } from './owner-fields.ts';
+import { ownerFieldsOf, ownerLimitOf, resolveOwnerFields, withWarnings } from './owner-fields.ts';
 import type { RequestAuthentication } from './request-authentication.ts';
 import { headerOptionsOf, isNotModified, nearHeader } from './request-headers.ts';
 import { checkQueryEncoding } from './router.ts';
@@ -85,6 +86,7 @@ export async function invoke(
   const input = inputOf(request, body);
   const resolving = principal && resolveOwners(request, input, principal);
   const warnings = resolving === undefined ? [] : await resolving;
+  const ifCreator = principal && ownerLimitOf(request.id, operation, input, principal);
   if (limited !== undefined) requirePermissions(limited, operation.permissions?.(input as InputOf<Operation>) ?? []);
 
   const requested = headerOptionsOf(operation, message.headers);
@@ -94,7 +96,6 @@ export async function invoke(
   if (requested.near === 'ask' && routingHint !== undefined) return hintRequired(headers);
   const near = requested.near === 'ask' ? undefined : requested.near;
   const caller = principal && callerOf(principal);
-  const ifCreator = operation.method === 'GET' ? principal?.owner : principal?.writeOwner;
   const setHeader = (name: string, value: string): void => void (headers[name] = value);
   setWarningHeader({ setHeader }, warnings);
   const age = new ReadAge();
@@ -130,14 +131,17 @@ function resolveOwners(
   principal: Principal,
 ): Promise<readonly string[]> | undefined {
   const named = ownerFieldsOf(id, input);
+  if (named.length === 0) return undefined;
+  const viewer = viewerOf(principal);
   // Any visitor of a web page can read the page's signed token, so it resolves only the user:ID that receives a link.
-  const fields =
+  const fields = named.filter(({ use, text }) =>
     principal.signedId === undefined
-      ? named
-      : named.filter(({ use, text }) => use === 'recipient' && userIdOf(text) !== undefined);
+      ? needsLookup(text, use, viewer)
+      : use === 'recipient' && userIdOf(text) !== undefined,
+  );
   if (fields.length === 0) return undefined;
   const hasCursor = (input['cursor'] ?? Reflect.get(Object(input['body']), 'cursor')) !== undefined;
-  const options = { deadlineMs: served.deadlineMs, actor: callerOf(principal), viewer: viewerOf(principal), hasCursor };
+  const options = { deadlineMs: served.deadlineMs, actor: callerOf(principal), viewer, hasCursor };
   const name = [input['name'], input['domain']].find((value) => typeof value === 'string');
   return resolveOwnerFields(owners, fields, options, name).then((warnings) => {
     // A grant names an exact creator ID, so it keeps applying to the text that the request has.

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replaces the people whom a request names with their owner IDs, before its permissions are checked and its handler runs.
+// Decides which owners a request means, before its permissions are checked and its handler runs. It replaces the people
+// whom the request names with their owner IDs, and applies the selected team to a request that names none.
 import type { InputOf, Operation } from '@shortlink/api/operation.ts';
 import type { operations } from '@shortlink/api/resources/all.ts';
-import { isPersonName, parseOwner } from '@shortlink/common/people/owner-names.ts';
+import { isPersonName, mayNamePerson, parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { z } from 'zod';
+import { ownerFilter } from '../../../services/links/fields/owner-filter.ts';
+import { isBareId } from '../../../services/people/owners.ts';
 import type { Owners, OwnerUse, ResolvedOwner, ResolveOptions } from '../../../services/people/owners.ts';
-import { addressIn, union } from '../../../services/people/user-record.ts';
+import { union } from '../../../services/people/user-record.ts';
 import { formatGrant, personGrant } from '../../auth/grants.ts';
+import type { Principal } from '../../auth/principals.ts';
 import { JsonText, RawResponse, StreamedText } from './handler.ts';
 
 interface OwnerField {
@@ -17,6 +21,12 @@ interface OwnerField {
   readonly set: (creatorId: string) => void;
 }
 
+interface Selection {
+  readonly creatorId?: string;
+  readonly code?: string;
+  readonly codes?: readonly string[];
+}
+
 type Table = typeof operations;
 
 const warningsMax = 10;
@@ -24,13 +34,16 @@ const warningsMax = 10;
 function field<T extends object>(parent: T, key: keyof T, use: OwnerUse): readonly OwnerField[] {
   const text = parent[key];
   if (typeof text !== 'string') return [];
-  const { kind } = parseOwner(text);
-  if (kind === 'literal' || (kind === 'team' && use !== 'filter')) return [];
   return [{ text, use, set: (creatorId) => void Reflect.set(parent, key, creatorId) }];
 }
 
 function items(kind: 'team' | 'domain', texts: readonly string[] = []): readonly OwnerField[] {
-  return texts.flatMap((_, i) => field(texts, i, 'recipient')).map((one) => ({ ...one, list: { kind } }));
+  // The keys of a team's member are often named like a team.
+  const isName = ({ text }: OwnerField): boolean => kind === 'domain' || mayNamePerson(text) || isBareId(text);
+  return texts
+    .flatMap((_, i) => field(texts, i, 'recipient'))
+    .filter(isName)
+    .map((one) => ({ ...one, list: { kind } }));
 }
 
 /** A conditional transfer can undo an earlier one, and so may name any former owner of the link. */
@@ -39,7 +52,7 @@ function transferOwners(body: InputOf<Table['transferLink']>['body']): readonly 
   const list = { kind: 'history', code: body.code } as const;
   return [
     ...field(body, 'creatorId', 'recipient').map((one) => (mayReturn ? { ...one, list } : one)),
-    ...field(body, 'ifCreatorId', 'exact').filter(({ text }) => isPersonName(text)),
+    ...field(body, 'ifCreatorId', 'link').filter(({ text }) => isPersonName(text)),
   ];
 }
 
@@ -50,7 +63,7 @@ function grantedCreators(grants: readonly string[] = []): readonly OwnerField[] 
     if (grant?.item !== 'creatorId') return [];
     const set = (value: string): void =>
       void Reflect.set(grants, i, value === grant.value ? given : formatGrant({ ...grant, value }));
-    return { text: grant.value, use: 'exact', set };
+    return { text: grant.value, use: 'link', set };
   });
 }
 
@@ -89,7 +102,7 @@ export const bodyOwners: {
   setTeam: ({ members }) => items('team', members),
 };
 
-/** Returns the fields of a validated input that may need a lookup. */
+/** Returns the fields of a validated input that name owners. */
 export function ownerFieldsOf(id: string, input: Record<string, unknown>): readonly OwnerField[] {
   return bodyOwners[id as keyof Table]?.(input['body'] as never) ?? field(input, 'creatorId', 'filter');
 }
@@ -106,19 +119,35 @@ export async function resolveOwnerFields(
   const results = new Map<string, Promise<ResolvedOwner>>();
   const replacing = fields.map(async ({ text, use, set }) => {
     const key = `${use} ${text}`;
-    const result = results.get(key) ?? owners.resolve(text, listed.includes(text) ? 'preview' : use, options);
+    const result = results.get(key) ?? owners.resolve(text, listed.includes(text) ? 'import' : use, options);
     results.set(key, result);
     const resolved = await result;
     set(resolved.creatorId);
     return resolved;
   });
-  const resolved = await Promise.all(replacing);
-  const literal = resolved
-    .filter(({ creatorId, person }) => person === undefined && addressIn(creatorId) !== undefined)
-    .map(({ creatorId }) => creatorId)
-    .filter((text) => text !== options.actor?.creatorId);
-  const warnings = resolved.map(({ warning }) => warning);
-  return union(warnings, await owners.sampledWarnings(union(literal), options)).slice(0, warningsMax);
+  return union((await Promise.all(replacing)).map(({ warning }) => warning)).slice(0, warningsMax);
+}
+
+/**
+ * Returns the only owner whose links a request can reach, if there is one. That is the owner to which the caller is
+ * limited, or else the selected team, if the request selects links without naming an owner or a link.
+ * @throws ServiceError forbidden if the request filters by an owner that the caller may not read
+ */
+export function ownerLimitOf(
+  id: string,
+  { method, parameters = {} }: Operation,
+  input: Record<string, unknown>,
+  { owner, writeOwner, selectedOwner }: Principal,
+): string | undefined {
+  const limit = method === 'GET' ? owner : writeOwner;
+  const isShare = id === 'createSharedReport';
+  if (!isShare && id !== 'listCreators' && !('creatorId' in parameters)) return limit;
+  const { creatorId: given, code, codes } = (isShare ? input['body'] : input) as Selection;
+  // A search treats an empty filter as none.
+  const creatorId = given || undefined;
+  ownerFilter(creatorId, { ifCreator: owner });
+  const isNamed = (creatorId ?? code ?? codes) !== undefined;
+  return limit ?? (isNamed ? undefined : selectedOwner);
 }
 
 /** Adds warnings to a response body, if its schema has a field for them. */

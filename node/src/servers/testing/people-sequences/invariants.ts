@@ -48,10 +48,12 @@ export async function checkInvariants(step: Step, listedAfter: readonly UserJson
 
 /** Returns the people whom the request for a key has named, according to the list that an administrator sees. */
 function selectedBy({ listed, named }: Step): readonly UserJson[] {
-  return listed.filter(
+  const people = listed.filter(
     ({ id, email, emailUnverified }) =>
       named === `user:${id}` || (!emailUnverified && [email, `person:${email}`].includes(named)),
   );
+  const admitted = people.filter(({ disabled, deactivated, role }) => !disabled && !deactivated && role !== undefined);
+  return admitted.length > 0 ? admitted : people;
 }
 
 /** Checks for whom a new credential was issued. */

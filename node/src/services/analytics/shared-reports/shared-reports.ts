@@ -13,6 +13,7 @@ import { normalizeUtm } from '../../../ports/utm-values.ts';
 import { targetCodeOf } from '../../links/aliases/alias-targets.ts';
 import { checkCreatorId, checkExpiry } from '../../links/fields/link-fields.ts';
 import type { OwnerRestriction } from '../../links/fields/link-fields.ts';
+import { ownerFilter } from '../../links/fields/owner-filter.ts';
 import type { LinksService } from '../../links/links.ts';
 import type { RecordStore } from '../../records/records.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
@@ -146,18 +147,24 @@ export class SharedReports {
 
   /** The cursor is the ID of a listed report, so it reveals nothing about those of other owners. */
   async list(
-    { cursor, limit, ...subject }: Subject & { readonly cursor?: string | undefined; readonly limit: number },
+    {
+      cursor,
+      limit,
+      creatorId,
+      ...subject
+    }: Subject & Pick<Selection, 'creatorId'> & { readonly cursor?: string | undefined; readonly limit: number },
     { deadlineMs, ifCreator }: Options,
   ): Promise<{ readonly reports: readonly StoredReport[]; readonly nextCursor?: string | undefined }> {
     if (cursor !== undefined && !idPattern.test(cursor))
       throw new ServiceError('invalid', 'cursor must be the nextCursor of the previous page', { field: 'cursor' });
+    const owner = ownerFilter(creatorId, { ifCreator });
     const reports: StoredReport[] = [];
     for await (const report of findReports(
       this.#dependencies,
       { ...normalized(subject), after: cursor },
       { deadlineMs },
     )) {
-      if (!isOwnedBy(report.value, ifCreator) || this.#isExpired(report)) continue;
+      if (!isOwnedBy(report.value, owner) || this.#isExpired(report)) continue;
       if (reports.length === limit) return { reports, nextCursor: reports.at(-1)?.id };
       reports.push(report);
     }

@@ -3,6 +3,7 @@
 // lifting the ban reverts only its own blocks. A block that has no cause, or that an earlier ban left behind, is
 // reported for confirmation instead.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { emailAddress, normalAddress } from '@shortlink/common/people/user-ids.ts';
 import type { Ban } from '../../../core/cluster/cluster-map.ts';
 import { individualCause } from '../../../core/links/rows/blocked-link.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
@@ -20,6 +21,8 @@ import { bannedValues } from '../write/restrictions.ts';
 import { hostMatcher } from './domain-destinations.ts';
 
 export interface Scan extends Ban {
+  /** The further creator IDs of a banned owner. */
+  readonly others?: readonly string[];
   /** False unblocks. */
   readonly blocked: boolean;
   readonly dryRun: boolean;
@@ -80,6 +83,10 @@ function causeOf({ kind, value }: Ban): string {
   return `${kind}:${value}`;
 }
 
+function causesOf({ kind, value: first, others = [] }: Scan): ReadonlySet<string | undefined> {
+  return new Set([first, ...others].map((value) => causeOf({ kind, value })));
+}
+
 async function findMatches(
   context: CreateContext,
   scan: Scan,
@@ -89,11 +96,12 @@ async function findMatches(
   const paging = shortened(context.clock, call, { share: 0.25 });
   const matchingUrl = matcherOf(scan);
   const isRejected = rejectionTest(context, scan);
+  const causes = causesOf(scan);
   const verdictOf = (link: Link | undefined): Verdict => {
     if (link?.block === undefined) return scan.blocked ? 'change' : undefined;
     if (scan.blocked) return undefined;
     if (link.blockCause === individualCause || isRejected(link)) return 'keep';
-    return link.blockCause === causeOf(scan) ? 'change' : 'unconfirmed';
+    return causes.has(link.blockCause) ? 'change' : 'unconfirmed';
   };
   let after = scan.cursor ?? '';
   for (let pages = 1; ; pages++) {
@@ -113,8 +121,13 @@ async function findMatches(
 }
 
 /** Returns a function that finds the destination by which a link matches the ban. */
-function matcherOf({ kind, value }: Ban): (entry: ExportEntry) => string | undefined {
-  if (kind === 'owner') return ({ link }) => (link?.creatorId === value ? link.url : undefined);
+function matcherOf({ kind, value, others = [], blocked }: Scan): (entry: ExportEntry) => string | undefined {
+  if (kind === 'owner') {
+    // After a ban is lifted, nothing lists the spelling of an address whose key is gone.
+    const formOf = (id: string): string => (blocked || !emailAddress.test(id) ? id : normalAddress(id));
+    const owners = new Set([value, ...others].map(formOf));
+    return ({ link }) => (link !== undefined && owners.has(formOf(link.creatorId)) ? link.url : undefined);
+  }
   const isOnHost = hostMatcher([value]);
   return ({ link, removal }) =>
     [link?.url, link?.expiredUrl, link?.urlTemplate, removal?.expiredUrl, ...(link?.rules ?? []).map(({ url }) => url)]
@@ -124,7 +137,8 @@ function matcherOf({ kind, value }: Ban): (entry: ExportEntry) => string | undef
 
 /** Returns a function that tests whether a ban or the destination policy rejects a link. */
 function rejectionTest({ shards, policy }: CreateContext, scan: Scan): (link: Link) => boolean {
-  const bans = currentMap(shards).bans?.filter((ban) => scan.asIfLifted !== true || causeOf(ban) !== causeOf(scan));
+  const causes = causesOf(scan);
+  const bans = currentMap(shards).bans?.filter((ban) => scan.asIfLifted !== true || !causes.has(causeOf(ban)));
   const owners = new Set(bannedValues(bans, 'owner'));
   const { allowed = [], blocked = [] } = policy.destinations.hostLists ?? {};
   const hostLists = new HostLists({ allowed, blocked, banned: bannedValues(bans, 'host') });

@@ -17,6 +17,7 @@ import { boundedName } from '../../shared/bounded-name.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../../shared/find-shard.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
+import { ownerFilter } from '../fields/owner-filter.ts';
 import { listAcrossShards } from '../link-pages.ts';
 import { responseBytes } from '../response-size.ts';
 import { listTrash } from '../retention/trash.ts';
@@ -129,7 +130,8 @@ export async function exportMatches(
   const { shards } = dependencies;
   const { deadlineMs, ifCreator } = options;
   const reading = { deadlineMs, consistency: 'linearizable' } as const;
-  const { creatorId = ifCreator, domain: host, cursor = listPrefix, ...others } = query;
+  const { creatorId: named, domain: host, cursor = listPrefix, ...others } = query;
+  const creatorId = ownerFilter(named, options);
   const domain = host === defaultDomain ? host : host && findDomain(shards.map()?.domains ?? [], host)?.name;
   const isListable =
     cursor.startsWith(listPrefix) &&
@@ -137,7 +139,6 @@ export async function exportMatches(
     undeletedStatuses.every((status) => statuses.includes(status)) &&
     Object.values(others).every((value) => value === undefined);
   if (isListable) {
-    if ((ifCreator ?? creatorId) !== creatorId) return { entries: [], next: undefined };
     const page = await exportPage(dependencies, cursor.slice(listPrefix.length), { deadlineMs, ifCreator: creatorId });
     const entries = page.entries
       .filter(({ code }) => domain === undefined || (splitCode(code).domain ?? defaultDomain) === domain)

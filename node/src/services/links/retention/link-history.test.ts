@@ -168,7 +168,8 @@ it.each(['live', 'deleted', 'expired'])("reports another creator's %s link as no
     );
   };
   expect(new Set(await outcomes('bo'))).toEqual(new Set(['notFound']));
-  for (const creatorId of [undefined, 'ada'])
-    expect(await links.trash({ limit: 9, creatorId }, { ...options, ifCreator: 'bo' })).toEqual({ removals: [] });
+  const asBo = { ...options, ifCreator: 'bo' };
+  expect(await links.trash({ limit: 9 }, asBo)).toEqual({ removals: [] });
+  await expect(links.trash({ limit: 9, creatorId: 'ann' }, asBo)).rejects.toMatchObject({ kind: 'forbidden' });
   expect(await outcomes('ada')).not.toContain('notFound');
 });

@@ -13,6 +13,7 @@ import type { QueryOptions, ServiceDependencies } from '../../shared/dependencie
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
 import { checkCreatorId, checkLimit } from '../fields/link-fields.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
+import { ownerFilter } from '../fields/owner-filter.ts';
 import type { CreateContext } from '../write/new-links.ts';
 
 export interface TrashQuery {
@@ -42,13 +43,12 @@ export async function listTrash(
   query: TrashQuery,
   options: QueryOptions & OwnerRestriction,
 ): Promise<TrashPage> {
-  const { ifCreator } = options;
-  const { creatorId = ifCreator, reason, limit, cursor } = query;
+  const { reason, limit, cursor } = query;
+  const creatorId = ownerFilter(query.creatorId, options);
   if (creatorId !== undefined) checkCreatorId(creatorId);
   checkLimit(limit);
   const start = cursor === undefined ? undefined : positionOf(cursor);
   let before = start;
-  if (ifCreator !== undefined && creatorId !== ifCreator) return { removals: [], cursor: undefined };
   const periodMs = query.includeRetained === false ? context.policy.historyMs : undefined;
   const sinceMs = Math.max(0, Math.floor(context.clock.nowMs() - (periodMs ?? Infinity)));
   const removals: LinkVersion[] = [];

@@ -98,10 +98,10 @@ test("a member never sees other creators' links in results, cursors or tag count
   expect(codes).toEqual(['b']);
   expect(JSON.parse(Buffer.from(cursor, 'base64url').toString())).toMatchObject({ code: 'b' });
   expect(await find({ limit: 1, cursor }, 'ann')).toEqual({ codes: ['a'], complete: true });
-  for (const query of [{ text: 'secret' }, { tags: ['secret'] }, { creatorId: 'bob' }])
+  for (const query of [{ text: 'secret' }, { tags: ['secret'] }])
     expect(await find({ ...query, limit: 1 }, 'ann')).toEqual({ codes: [], complete: true });
   expect(await tags('ann')).toEqual(['shared=1']);
-  expect(await tags('ann', 'bob')).toEqual([]);
+  await expect(tags('ann', 'bob')).rejects.toMatchObject({ kind: 'forbidden' });
 });
 
 test('an expired link disappears from results and tag counts, even though its expiry writes no log entry', async () => {
@@ -265,7 +265,7 @@ test('an evicted link is still found by its code and by its owner, but not by an
   await create('new');
   expect(await find({ text: '/OLD', byRelevance: true })).toMatchObject({ codes: ['old'], truncated: true });
   expect(await find({ text: 'old' }, 'ann')).toEqual({ codes: [], complete: true });
-  expect((await find({ creatorId: 'bob' }, 'ann')).codes).toEqual([]);
+  await expect(find({ creatorId: 'bob' }, 'ann')).rejects.toMatchObject({ kind: 'forbidden' });
   expect((await find({ text: 'old', disabled: true })).codes).toEqual([]);
   const first = await find({ creatorId: 'bob', limit: 2, includeTotal: true });
   expect(first).toMatchObject({ codes: ['z', 'b'], total: 3, complete: true });

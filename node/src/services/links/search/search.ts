@@ -14,6 +14,7 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { checkHost } from '../fields/link-domains.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import { tagFilter, urlFilter } from '../fields/link-filters.ts';
+import { ownerFilter } from '../fields/owner-filter.ts';
 import { responseBytes, pageMaxBytes } from '../response-size.ts';
 import { decodeIndexMessage, encodeIndexMessage, isHit } from './index-messages.ts';
 import type { IndexRequest, IndexResponse } from './index-messages.ts';
@@ -105,11 +106,8 @@ export function newSearchService(
   const queryIndex = async (request: IndexRequest, options: SearchOptions): Promise<IndexResponse> => {
     if (router === undefined)
       throw new ServiceError('searchDisabled', 'search is disabled on this node; set search.enabled to true');
-    const { ifCreator } = options;
-    const { creatorId = ifCreator } = request.filter;
+    const creatorId = ownerFilter(request.filter.creatorId, options);
     if (creatorId) checkCreatorId(creatorId);
-    if (ifCreator !== undefined && creatorId !== ifCreator)
-      return { hits: [], tags: [], total: request.countUpTo && 0, complete: true };
     return router({ ...request, filter: { ...request.filter, creatorId } }, options);
   };
   const storedFilter = filterConverter(dependencies, queryIndex, bases);
@@ -137,7 +135,6 @@ export function newSearchService(
       const filter = await storedFilter(fields, options);
       const summarize = { anyTags, absentUtm, excludeBlocked };
       const { summary, complete } = await queryIndex({ type: 'links', filter, summarize, byClicks, limit: 1 }, options);
-      // The index is not asked about the links of another owner than `ifCreator`.
       return { summary: summary ?? { links: 0, imported: 0 }, filter, excludeBlocked, complete };
     },
     byCodes: async (codes, { ifCreator, deadlineMs }) => {

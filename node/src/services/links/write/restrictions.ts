@@ -49,12 +49,17 @@ export function checkNotBanned({ bans }: ClusterMap, creatorIds: readonly (strin
   if (banned !== undefined) throw new ServiceError('forbidden', `an administrator has banned the owner ${banned}`);
 }
 
+/** Whether a domain with these creators accepts the links of an owner. */
+export function admits(creators: readonly string[], creatorId: string): boolean {
+  const isCreator = (id: string): boolean =>
+    id.endsWith('*') ? creatorId.startsWith(id.slice(0, -1)) : id === creatorId;
+  return creators.length === 0 || creators.some(isCreator);
+}
+
 /** @throws ServiceError forbidden unless the link's domain accepts its creator and its code */
 export function checkPlacement({ domains }: ClusterMap, { code, domain = defaultDomain, creatorId }: Placement): void {
   const { creators = [], reservedCodes = [] } = domains?.find(({ name }) => name === domain) ?? {};
-  const isCreator = (id: string): boolean =>
-    id.endsWith('*') ? creatorId.startsWith(id.slice(0, -1)) : id === creatorId;
-  if (creators.length > 0 && !creators.some(isCreator)) {
+  if (!admits(creators, creatorId)) {
     const name = domain === defaultDomain ? 'the default domain' : domain;
     const message = `${creatorId} may not create links on ${name}; select a team that may, or ask an administrator`;
     throw new ServiceError('forbidden', message, { field: 'domain' });

@@ -15,6 +15,7 @@ import { normalizeUtm, selectsUtm, utmFields, utmMatcher, utmPhrases } from '../
 import { targetCodeOf } from '../../../links/aliases/alias-targets.ts';
 import { checkCreatorId } from '../../../links/fields/link-fields.ts';
 import type { FilterOptions } from '../../../links/fields/link-filters.ts';
+import { ownerFilter } from '../../../links/fields/owner-filter.ts';
 import type { LinksService } from '../../../links/links.ts';
 import type { SearchFilter, SearchService, SearchSummary } from '../../../links/search/search.ts';
 import { linearizable } from '../../../shared/dependencies.ts';
@@ -86,8 +87,7 @@ export function checkSelector(
 ): void {
   const { code, codes, creatorId, tag, tags, domain, top } = selector;
   if (creatorId !== undefined) checkCreatorId(creatorId);
-  if (ifCreator !== undefined && (creatorId ?? ifCreator) !== ifCreator)
-    throw new ServiceError('forbidden', `this token can read only the clicks of ${ifCreator}`);
+  ownerFilter(creatorId, { ifCreator });
   if ((code ?? codes) === undefined) return;
   const others = { creatorId, tag, tags, domain };
   const [name, excluded] = code === undefined ? ['codes', others] : ['code', { ...others, codes, top }];

@@ -46,11 +46,11 @@ test.each([
   'ban add --dry-run owner',
   'domain add brand.example --creator k8s:web/* --creator',
   'team set ops --member',
-  'events --actor',
-])('"%s" reports a name that matches nobody', async (line) => {
-  expect((await run(`${line} markting`)).err.match(/"\S+" matches no person/g)).toEqual([
-    '"markting" matches no person',
-  ]);
+])('"%s" rejects an address that selects nobody', async (line) => {
+  expect(await run(`${line} nobody@example.com`)).toMatchObject({
+    exitCode: 2,
+    err: expect.stringContaining('"nobody@example.com" matches no person'),
+  });
 });
 
 test.each(['export', 'link export-clicks'])('%s keeps its file if the team does not exist', async (command) => {
@@ -76,8 +76,7 @@ test.each(['--dry-run', '--move-reports'])(
 test('a flag keeps a free-form creator ID, and suggests a team with that name', async () => {
   expect((await run('link trash --creator-id billing-app')).err).toBe('');
   expect((await run(`link create ${url} --creator-id new-app`)).err).toBe('');
-  expect((await run(`link create ${url} --code own --creator-id SALES`)).err).toContain('use team:sales');
-  expect(await ownerOf('own')).toBe('SALES');
+  expect((await run('link list --creator-id SALES')).err).toContain('specify team:sales');
 });
 
 test('an import matches teams and addresses, but neither display names nor creator IDs that own links', async () => {
