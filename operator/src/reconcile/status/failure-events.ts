@@ -35,11 +35,14 @@ export function newFailureEvents(cluster: ShortLinkCluster, status: ShortLinkClu
     if (state === 'OUT' && !wasOut) warn('NodeOut', `Node ${pod} (${id}) is OUT, because it has stopped responding.`);
   }
 
-  const noUrl = status.conditions?.find(({ reason }) => reason === 'NoBackupUrl');
-  if (noUrl !== undefined && before.conditions?.some(({ reason }) => reason === noUrl.reason) !== true)
-    warn('NoBackupUrl', noUrl.message);
+  const noUrl = missingBackupUrl(status);
+  if (noUrl !== undefined && missingBackupUrl(before) === undefined) warn('NoBackupUrl', noUrl);
 
   for (const { type, message } of status.conditions ?? [])
     if ((type === 'Blocked' || type === 'Stalled') && !isTrue(before.conditions, type)) warn(`Rollout${type}`, message);
   return events;
+}
+
+function missingBackupUrl({ conditions }: ShortLinkClusterStatus): string | undefined {
+  return conditions?.find(({ reason }) => reason === 'NoBackupUrl')?.message;
 }
