@@ -17,7 +17,7 @@ it('reports a backup of this cluster, also after a failed read, or of the cluste
         return { ...emptyBackupState(world.madeBy, 0), last };
       },
     },
-    shards: { map: () => ({ clusterId: 'own', rebuilt: { isCopy: world.isCopy } }) as ClusterMap },
+    shards: { map: () => ({ clusterId: 'own', policy: { rebuilt: { isCopy: world.isCopy } } }) as ClusterMap },
     clock: { nowMs: () => world.nowMs, monotonicMs: () => world.nowMs },
     onError: () => expect.unreachable(),
   });

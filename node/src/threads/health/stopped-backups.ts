@@ -30,7 +30,7 @@ export function stoppedBackupsProbe({ record, shards, clock, onError }: Ports): 
     dueAtMs = clock.monotonicMs() + rereadMs;
     const map = shards.map();
     // A restored cluster inherits its source's record, and should continue its backups unless it is only a copy.
-    if (last === undefined || (map?.rebuilt?.isCopy === true && last.clusterId !== map.clusterId)) return;
+    if (last === undefined || (map?.policy.rebuilt?.isCopy === true && last.clusterId !== map.clusterId)) return;
     message =
       `backup.url is not set, so no backup follows ${last.name}; ` +
       'set it again, or set it to an empty value to end the backups';
