@@ -12,10 +12,11 @@ const headings: Readonly<Record<WithdrawalKind, string>> = {
   sessions: 'These sessions end:',
   teams: 'These teams do not regain their members:',
   reports: 'These shared reports stay revoked or limited:',
+  webhooks: 'These webhooks do not regain their access:',
   bans: 'These bans stay:',
   blocks: 'These links stay blocked:',
   passwords: 'These links keep their later password:',
-  visits: 'These links keep their used visits:',
+  visits: 'These links keep their used visits or their later limit:',
   purges: 'These links stay purged:',
   codes:
     'These later links count as deleted, so their codes stay reserved. "shortlink link trash" lists those that can be restored:',

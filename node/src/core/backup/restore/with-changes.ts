@@ -12,6 +12,10 @@ function merge(value: unknown, before: unknown, after: unknown): unknown {
     const kept = value.filter((entry) => after.includes(entry) || !before.includes(entry));
     return [...kept, ...after.filter((entry) => !before.includes(entry) && !kept.includes(entry))];
   }
+  if (hasIds(value) && hasIds(before) && hasIds(after)) {
+    const merged = merge(byId(value), byId(before), byId(after)) as Readonly<Record<string, unknown>>;
+    return Object.values(merged).filter((entry) => entry !== undefined);
+  }
   if (!isRecord(value) || !isRecord(before) || !isRecord(after)) return after;
   const names = Object.keys({ ...value, ...before, ...after });
   return Object.fromEntries(names.map((name) => [name, merge(value[name], before[name], after[name])]));
@@ -20,6 +24,15 @@ function merge(value: unknown, before: unknown, after: unknown): unknown {
 /** A list of texts is treated as a set, such as the members of a team. */
 function isList(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((entry) => typeof entry === 'string');
+}
+
+/** A list of records is merged by their IDs, such as the webhooks. */
+function hasIds(value: unknown): value is readonly { readonly id: string }[] {
+  return Array.isArray(value) && value.every((entry) => isRecord(entry) && typeof entry['id'] === 'string');
+}
+
+function byId(records: readonly { readonly id: string }[]): object {
+  return Object.fromEntries(records.map((record) => [record.id, record]));
 }
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides what remains of a key, person, team or shared report, given its restored and its newer version. A rule returns
+// Decides what remains of a key, person, team, shared report or webhook, given its restored and its newer version. A rule returns
 // the restored version itself if nothing was withdrawn, and never gives more access than the newer version does.
 // The types name only the stored fields that the rules read. All other fields are preserved.
 import { includesRole } from '@shortlink/common/people/included-roles.ts';
@@ -49,7 +49,22 @@ export interface Team {
 }
 
 export interface Report {
+  readonly code?: string | undefined;
+  readonly createRevision?: number | undefined;
+  readonly tag?: string | undefined;
+  readonly utmCampaign?: string | undefined;
+  readonly creatorId?: string | undefined;
   readonly domain?: string | undefined;
+}
+
+export interface Webhook {
+  readonly id: string;
+  readonly url: string;
+  readonly types: readonly string[];
+  readonly creatorId?: string | undefined;
+  readonly key: string;
+  readonly rotation?: object | undefined;
+  readonly paused?: string | undefined;
 }
 
 export const isKey = hasFields<Key>({
@@ -85,7 +100,25 @@ export const isPerson = hasFields<Person>({
 });
 
 export const isTeam = hasFields<Team>({ groups: isListOf(isText), members: isListOf(isText) });
-export const isReport = hasFields<Report>({ domain: isOptional(isText) });
+export const isReport = hasFields<Report>({
+  code: isOptional(isText),
+  createRevision: isOptional(isCount),
+  tag: isOptional(isText),
+  utmCampaign: isOptional(isText),
+  creatorId: isOptional(isText),
+  domain: isOptional(isText),
+});
+export const isWebhookList = isListOf(
+  hasFields<Webhook>({
+    id: isText,
+    url: isText,
+    types: isListOf(isText),
+    creatorId: isOptional(isText),
+    key: isText,
+    rotation: isOptional(hasFields<object>({})),
+    paused: isOptional(isText),
+  }),
+);
 
 /** Undoes a promotion, and keeps any other change. */
 function remainingRole(restored: Role, newer: Role): Role {
@@ -165,8 +198,32 @@ export function remainingTeam(restored: Team, newer: Team = { groups: [], member
   return withFields(restored, { groups: common('groups'), members: common('members') });
 }
 
+/** The earlier selection may be another client's, so the newer one is kept. Only the removal of a domain's limit is undone. */
 export function remainingReport(restored: Report, newer: Report): Report {
-  return newer.domain === undefined || newer.domain === restored.domain ? restored : newer;
+  const { code, createRevision, tag, utmCampaign, creatorId, domain } = newer;
+  const moved = withFields(restored, { code, createRevision, tag, utmCampaign, creatorId });
+  return moved === restored && domain === undefined ? restored : withFields(moved, { domain });
+}
+
+export function remainingWebhooks(restored: readonly Webhook[], newer: readonly Webhook[]): readonly Webhook[] {
+  const kept = restored.flatMap((webhook) => {
+    const later = newer.find(({ id }) => id === webhook.id);
+    return later === undefined ? [] : remainingWebhook(webhook, later);
+  });
+  return restored.every((webhook, i) => kept[i] === webhook) ? restored : kept;
+}
+
+function remainingWebhook(restored: Webhook, newer: Webhook): Webhook {
+  const types = restored.types.filter((type) => newer.types.includes(type));
+  const creatorId = restored.creatorId ?? newer.creatorId;
+  // The earlier receiver has lost these events, and an intruder may have chosen the later one.
+  const hasLostAll = newer.url !== restored.url || types.length === 0 || (newer.creatorId ?? creatorId) !== creatorId;
+  const limited = withFields(restored, {
+    types: types.length === 0 || types.length === restored.types.length ? restored.types : types,
+    creatorId,
+    paused: hasLostAll || newer.paused === 'manual' ? 'manual' : restored.paused,
+  });
+  return newer.key === restored.key ? limited : { ...limited, key: newer.key, rotation: newer.rotation };
 }
 
 /** Returns `value` itself if it already has these fields. */

@@ -19,11 +19,12 @@ const hasLastBackup = hasFields<{ last: { clusterId: string } }>({
 /** The credential of audited requests while authentication is disabled. */
 const anonymous = 'anonymous';
 
-/** Returns the IDs of the webhooks that are paused only because of a restore. */
-export async function pausedWebhooks(state: StateRows): Promise<readonly string[]> {
+/** Returns the IDs of the webhooks that are paused only because of a restore. `changed` replaces their record. */
+export async function pausedWebhooks(state: StateRows, changed?: Uint8Array): Promise<readonly string[]> {
   const ids: string[] = [];
   for await (const value of valuesOf(state, 'webhook'))
-    for (const { id, paused } of readShape(value, isWebhookList) ?? []) if (paused === undefined) ids.push(id);
+    for (const { id, paused } of readShape(changed ?? value, isWebhookList) ?? [])
+      if (paused === undefined) ids.push(id);
   return ids;
 }
 

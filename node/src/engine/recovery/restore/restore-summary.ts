@@ -71,7 +71,7 @@ export async function assertBackupChoice(
 /** `copyTo` is the cluster to which the chunks have been copied, if any. */
 export async function summarize(
   source: OpenSource,
-  { withdrawn, hosts, removedLinks }: Withdrawals,
+  { withdrawn, hosts, removedLinks, webhooks }: Withdrawals,
   copyTo: ClusterId | undefined,
 ): Promise<Omit<RestoreSummary, 'superseded'>> {
   const { context, inventory, stored, named, damaged } = source;
@@ -94,7 +94,7 @@ export async function summarize(
     otherClusters: await findOtherClusters(source),
     ...linkCount,
     links: linkCount.links - removedLinks,
-    undone: { hosts, pausedWebhooks: await unlessUnreadable(async () => pausedWebhooks(rows)) },
+    undone: { hosts, pausedWebhooks: await unlessUnreadable(async () => pausedWebhooks(rows, webhooks)) },
     withdrawn,
     hadAuthentication: !isImported && (await unlessUnreadable(async () => wasOpen(rows))) !== true,
     shards: stored.shards.map(({ info, checkpoint }) => ({ shard: info.id, asOfMs: checkpoint?.takenAtMs ?? null })),

@@ -15,6 +15,7 @@ export type WithdrawalKind =
   | 'people'
   | 'teams'
   | 'reports'
+  | 'webhooks'
   | 'bans'
   | 'blocks'
   | 'passwords'

@@ -39,6 +39,8 @@ export interface Withdrawals {
   /** Undefined if no newer state was read. */
   readonly hosts: readonly LostHost[] | undefined;
   readonly removedLinks: number;
+  /** The record of the webhooks, if it differs from the restored one. */
+  readonly webhooks?: Uint8Array | undefined;
   /** The restored map, with the later bans, the retired hosts and the highest feature level. */
   readonly map: ClusterMap;
   readonly changesOf: ShardTarget['changesOf'];
@@ -89,6 +91,7 @@ export async function findWithdrawals(
   return {
     withdrawn: { comparedUntilMs: finalAtMs, lists: tally.lists },
     hosts,
+    webhooks: access.find((change) => change.webhooks !== undefined)?.webhooks,
     removedLinks: tally.removedLinks,
     map: withLostHosts(bans.length === 0 ? map : { ...map, bans: [...(map.bans ?? []), ...bans] }, hosts ?? []),
     async *changesOf(shard) {

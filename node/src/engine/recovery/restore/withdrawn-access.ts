@@ -20,13 +20,15 @@ import {
   isPerson,
   isReport,
   isTeam,
+  isWebhookList,
   laterPerson,
   remainingKey,
   remainingPerson,
   remainingReport,
   remainingTeam,
+  remainingWebhooks,
 } from './access-rules.ts';
-import type { Key, Person, Report, Team } from './access-rules.ts';
+import type { Key, Person, Report, Team, Webhook } from './access-rules.ts';
 import { changedRecord } from './row-changes.ts';
 import type { Change, WithdrawalKind } from './row-changes.ts';
 import { alignRows, tableRows } from './state-rows.ts';
@@ -45,6 +47,8 @@ export interface AccessComparison {
 export interface AccessChange extends Change {
   /** The record's ID, which is also its routing key. */
   readonly id: string;
+  /** The new value, if this is the record of the webhooks. */
+  readonly webhooks?: Uint8Array | undefined;
 }
 
 /** A row of a record. A tombstone has no `value`. */
@@ -54,6 +58,10 @@ interface Version<T> {
   readonly value: T | undefined;
   readonly expiresAtMs: number | undefined;
 }
+
+type Content<T> = Pick<Version<T>, 'value' | 'expiresAtMs'>;
+
+const absent: Content<never> = { value: undefined, expiresAtMs: undefined };
 
 type Versions<T> = ReadonlyMap<string, Version<T>>;
 
@@ -65,6 +73,8 @@ interface Rule<T> {
   readonly remaining: (restored: T | undefined, newer: T | undefined, state: Versions<T>) => T | undefined;
   /** Whether this newer version counts even if it has the lower revision, as it can in another history. */
   readonly isFinal?: (newer: T) => boolean;
+  /** Whether the access ends when the record expires, so that the earlier expiry counts. */
+  readonly endsWithRecord?: true;
   /** Undefined if the change is not listed. */
   readonly label: (id: string, before: T | undefined, after: T | undefined) => string | undefined;
 }
@@ -135,8 +145,43 @@ const reports: Rule<Report> = {
   shape: isReport,
   kind: 'reports',
   remaining: (restored, newer) => restored && newer && remainingReport(restored, newer),
-  label: (id, _, after) => (after === undefined ? `${id} is revoked` : `${id} is limited to ${after.domain}`),
+  endsWithRecord: true,
+  label(id, before, after) {
+    if (after === undefined) return `${id} is revoked`;
+    if (after === before) return `${id} keeps its earlier expiry`;
+    const selection = [after.code, after.tag, after.utmCampaign, after.creatorId, after.domain];
+    return `${id} is limited to ${selection.filter((part) => part !== undefined).join(', ')}`;
+  },
 };
+
+/** One record has all webhooks. */
+const webhooks: Rule<readonly Webhook[]> = {
+  table: 'webhook',
+  shape: isWebhookList,
+  kind: 'webhooks',
+  remaining: (restored, newer) => restored && remainingWebhooks(restored, newer ?? restored),
+  label(_, before = [], after = []) {
+    const changed = before.filter((webhook) => !after.includes(webhook));
+    return changed
+      .map((webhook) =>
+        webhookText(
+          webhook,
+          after.find(({ id }) => id === webhook.id),
+        ),
+      )
+      .join('; ');
+  },
+};
+
+function webhookText(before: Webhook, after: Webhook | undefined): string {
+  if (after === undefined) return `${before.id} is deleted`;
+  const changes = [
+    after.key !== before.key && 'keeps its later secret',
+    (after.types !== before.types || after.creatorId !== before.creatorId) && 'gets fewer events',
+    after.paused !== before.paused && 'is paused, because it was later paused or given another URL, owner or events',
+  ];
+  return `${before.id} ${changes.filter((change) => change !== false).join(' and ')}`;
+}
 
 /** @throws ChunkCorruptError, ObjectMissingError, ObjectStoreError */
 export async function accessChanges(comparison: AccessComparison): Promise<readonly AccessChange[]> {
@@ -149,6 +194,7 @@ export async function accessChanges(comparison: AccessComparison): Promise<reado
     ...(await apply(await deactivations(comparison))),
     ...(await apply(teams)),
     ...(await apply(reports)),
+    ...(await apply(webhooks)),
     ...(await endedSessions(comparison)),
   ];
 }
@@ -160,7 +206,7 @@ async function changesBy<T>(
 ): Promise<readonly AccessChange[]> {
   const { table, shape } = rule;
   const restored = await versionsIn(comparison.restored, table, shape);
-  const results = new Map<string, Pick<Version<T>, 'value' | 'expiresAtMs'>>();
+  const results = new Map<string, Content<T>>();
   for (const history of histories) {
     const state = await versionsIn(history.rows, table, shape);
     const base = history.base && (await versionsIn(history.base, table, shape));
@@ -169,11 +215,11 @@ async function changesBy<T>(
       const newer = state.get(id);
       const isFinal = newer?.value !== undefined && rule.isFinal?.(newer.value) === true;
       if (newer !== undefined && newer.revision <= (own?.revision ?? 0) && !isFinal) continue;
-      const current = (results.get(id) ?? own)?.value;
-      const changed = base === undefined ? newer?.value : withChanges(current, base.get(id)?.value, newer?.value);
-      const value = rule.remaining(current, changed, state);
-      if (value === current || (newer === undefined && !(await history.hasHad(id, current)))) continue;
-      results.set(id, { value, expiresAtMs: newer?.expiresAtMs ?? own?.expiresAtMs });
+      const current = results.get(id) ?? own ?? absent;
+      const later = laterContent(current, newer ?? absent, base && (base.get(id) ?? absent));
+      const result = remainingContent(rule, current, later, state);
+      if (result !== current && (newer !== undefined || (await history.hasHad(id, current.value))))
+        results.set(id, result);
     }
   }
   return Array.from(results, ([id, { value, expiresAtMs }]) => {
@@ -182,10 +228,30 @@ async function changesBy<T>(
     const content = value === undefined ? undefined : { value: utf8(JSON.stringify(value)), expiresAtMs };
     return {
       id,
+      ...(table === 'webhook' && { webhooks: content?.value }),
       listed: item === undefined ? [] : [{ kind: rule.kind, item }],
       rows: (revision) => [changedRecord({ table, id, before: own?.stored }, content, revision)],
     };
   });
+}
+
+/** With a `base`, only the differences from it are taken from the newer version. */
+function laterContent<T>(current: Content<T>, newer: Content<T>, base: Content<T> | undefined): Content<T> {
+  if (base === undefined) return newer;
+  return {
+    value: withChanges(current.value, base.value, newer.value),
+    expiresAtMs: withChanges(current.expiresAtMs, base.expiresAtMs, newer.expiresAtMs),
+  };
+}
+
+/** Returns `current` itself if nothing was withdrawn. */
+function remainingContent<T>(rule: Rule<T>, current: Content<T>, later: Content<T>, state: Versions<T>): Content<T> {
+  const value = rule.remaining(current.value, later.value, state);
+  const isLimited = rule.endsWithRecord === true && value !== undefined;
+  if (isLimited && (later.expiresAtMs ?? Infinity) < (current.expiresAtMs ?? Infinity))
+    return { value, expiresAtMs: later.expiresAtMs };
+  if (value === current.value) return current;
+  return { value, expiresAtMs: isLimited ? current.expiresAtMs : (later.expiresAtMs ?? current.expiresAtMs) };
 }
 
 function derivedId(sha256: AccessComparison['sha256'], issuer: string, account: string | undefined): string {

@@ -172,24 +172,29 @@ function restricted(placeOf: PlaceOf, restored: StoredLink, newer: readonly Stor
   const passwordHash = later.findLast(hasSetPassword)?.link?.passwordHash;
   const hasNewPassword = link !== undefined && passwordHash !== undefined && passwordHash !== link.passwordHash;
   const visits = Math.max(...newer.map((one) => one.visits));
-  const hasNewVisits = link?.maxVisits !== undefined && visits > restored.visits;
+  const limitOf = (one: StoredLink): number =>
+    one.link?.maxVisits === one.inherited?.link?.maxVisits ? Infinity : (one.link?.maxVisits ?? Infinity);
+  const maxVisits = Math.min(link?.maxVisits ?? Infinity, ...later.map(limitOf));
+  const hasNewLimit = link !== undefined && maxVisits < (link.maxVisits ?? Infinity);
+  const hasNewVisits = link !== undefined && maxVisits < Infinity && visits > restored.visits;
   const found: readonly (WithdrawalKind | false)[] = [
     blocking !== undefined && 'blocks',
     hasNewPassword && 'passwords',
-    hasNewVisits && 'visits',
+    (hasNewVisits || hasNewLimit) && 'visits',
   ];
   const listed = found.flatMap((kind) => (kind === false ? [] : { kind, item: placeOf('link').id }));
   if (listed.length === 0) return undefined;
   const restrict = (version: Link): Link => {
-    // A permanent redirect cannot ask for a password.
-    const guarded = hasNewPassword ? { ...version, passwordHash, redirectStatus: undefined } : version;
+    // A permanent redirect can neither ask for a password nor count visits.
+    const limited = hasNewLimit ? { ...version, maxVisits, redirectStatus: undefined } : version;
+    const guarded = hasNewPassword ? { ...limited, passwordHash, redirectStatus: undefined } : limited;
     return blocking === undefined ? guarded : withBlock(guarded, true, blocking.link?.blockCause);
   };
   const rows = (revision: Revision): readonly ChangedRow[] => {
     const count = hasNewVisits && { value: encodeVisitCount({ ...link, visits }), expiresAtMs: undefined };
     return [
       ...(count === false ? [] : [changedRecord(placeOf('linkVisits'), count, revision)]),
-      ...(blocking !== undefined || hasNewPassword
+      ...(blocking !== undefined || hasNewPassword || hasNewLimit
         ? rewritten(placeOf, restored, { restrict, blocks: blocking !== undefined, revision })
         : []),
     ];
