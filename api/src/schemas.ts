@@ -72,7 +72,10 @@ export const problem = z
     detail: z.string(),
     field: z.string().optional().describe('The field, parameter or header that caused the error.'),
     reason: z.string().optional().describe('Stable identifier of the cause, for errors that have one.'),
-    linkCode: z.string().optional().describe('The code of the link that has the externalId of a conflicting create.'),
+    linkCode: z
+      .string()
+      .optional()
+      .describe('The code of the existing link that a create with externalId or reuse conflicts with.'),
     retryable: z.boolean().describe('Whether the same request may succeed later.'),
     committed: z
       .literal(true)

@@ -3440,7 +3440,7 @@ export interface Problem {
   readonly field?: string;
   /** Stable identifier of the cause, for errors that have one. */
   readonly reason?: string;
-  /** The code of the link that has the externalId of a conflicting create. */
+  /** The code of the existing link that a create with externalId or reuse conflicts with. */
   readonly linkCode?: string;
   /** Whether the same request may succeed later. */
   readonly retryable: boolean;

@@ -3,6 +3,7 @@
 // otherwise follows the cluster's setting.
 import type { ImportedLink } from '@shortlink/client/api.gen.ts';
 import { settableOptionNames } from '@shortlink/client/boolean-options.gen.ts';
+import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import { cellAt, isOff, isOn } from '../model/cells.ts';
 import { advised } from '../model/messages.ts';
 import type { Problem } from '../model/messages.ts';
@@ -67,8 +68,11 @@ export function keptStatus(
   if (status === undefined) return undefined;
   const option = link.rules?.length ? 'rules' : temporaryOptions.find((name) => link[name] !== undefined);
   if (keepStatus !== true) onStatusLost(status);
-  else if (option === undefined) return status;
-  else if (status !== 302) warn(`the status changes from ${status} to 302, because the link has the option ${option}`);
+  else if (option === undefined && !isAliasUrl(link.url)) return status;
+  else if (status !== 302) {
+    const reason = option === undefined ? 'is an alias' : `has the option ${option}`;
+    warn(`the status changes from ${status} to 302, because the link ${reason}`);
+  }
   return undefined;
 }
 

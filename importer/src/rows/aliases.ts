@@ -213,7 +213,7 @@ export function withoutCopiedOptions(row: LinkRow): LinkRow {
   if (row.link === undefined || row.copy === undefined) return row;
   const { source } = row.link;
   if (source === undefined) return row;
-  const copied = ['rules', 'urlTemplate', 'forwardPath', 'forwardQuery'] as const;
+  const copied = ['rules', 'urlTemplate', 'forwardPath', 'forwardQuery', 'redirectStatus'] as const;
   const emptyFields = [...new Set([...(source.emptyFields ?? []), ...copied])];
   return { ...row, link: { ...row.link, source: { ...source, emptyFields } } };
 }

@@ -64,7 +64,7 @@ export async function importFile(io: Io, destination: Destination, importing: Im
 export async function withImportFile(
   io: Io,
   destination: Destination,
-  importing: InputOptions & Pick<ImportRequest, 'acceptsConflicts' | 'onConflict'>,
+  importing: InputOptions & Pick<ImportRequest, 'acceptsConflicts' | 'onConflict' | 'keepEdits'>,
   use: (file: ImportFile) => Promise<ImportOutcome>,
 ): Promise<void> {
   const { path } = importing;
@@ -77,11 +77,9 @@ export async function withImportFile(
     if (summary.isIncomplete) throw new CliError('usage', `${path} is incomplete, so links are missing`);
     const conflicts = summary.counts.conflict + summary.partlyApplied;
     const flag = importing.onConflict === 'update' ? '--keep-edits' : '--on-conflict skip';
+    const advice = importing.keepEdits === false ? 'correct or remove such rows' : `pass ${flag} to accept that`;
     if (conflicts > 0 && !importing.acceptsConflicts)
-      throw new CliError(
-        'conflict',
-        `the import did not apply ${counted(conflicts, 'conflicting row')}; pass ${flag} to accept that`,
-      );
+      throw new CliError('conflict', `the import did not apply ${counted(conflicts, 'conflicting row')}; ${advice}`);
   } catch (error) {
     if (error instanceof ImportError)
       throw new CliError('usage', `${path}: ${errorText(error)}`, {

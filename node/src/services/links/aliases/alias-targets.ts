@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the state of the links that aliases lead to. An alias stores nothing but its target's code, so this state is
 // never out of date, and needs no search index.
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
 import { aliasedCode, isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
@@ -46,6 +47,34 @@ export async function targetStatuses(
     asServiceError(error);
     return new Map();
   }
+}
+
+const stoppedStates: Readonly<Record<LinkStatus, string | undefined>> = {
+  active: undefined,
+  scheduled: undefined,
+  usedUp: 'has reached its visit limit',
+  disabled: 'is disabled',
+  blocked: 'is blocked',
+  expired: 'has expired',
+  deleted: 'was deleted',
+};
+
+/**
+ * Checks an existing link before a create returns it. Another alias of the same target would not work either.
+ * @throws ServiceError conflict if the link is an alias whose target has stopped
+ */
+export async function checkTargetWorks(
+  dependencies: ServiceDependencies,
+  link: Link,
+  options: CallOptions,
+): Promise<void> {
+  const target = targetCodeOf(link);
+  if (target === undefined) return;
+  const statuses = await readStatuses(dependencies, [target], linearizable(options));
+  const state = stoppedStates[statuses.get(target) ?? 'deleted'];
+  if (state === undefined) return;
+  const message = `the existing link "${link.code}" is an alias of "${target}", which ${state}; update "${target}", or give the alias another target`;
+  throw new ServiceError('conflict', message, { field: 'url', linkCode: link.code });
 }
 
 /** Omits unused codes, and links that have become aliases, because visitors do not follow chains. */

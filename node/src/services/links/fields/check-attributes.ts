@@ -67,13 +67,19 @@ export function pathOptionsProblem(code = '', options: PathOptions = {}): Servic
   return new ServiceError('invalid', message, { field });
 }
 
-/** An alias counts only the visits that its own rules or template take. It passes the others on to its target. */
-export function aliasOptionsProblem(url: string | undefined, options: LinkAttributes = {}): ServiceError | undefined {
-  if (!isAliasUrl(url) || options.reportClicks !== true) return undefined;
-  if ((options.rules ?? options.urlTemplate) !== undefined) return undefined;
-  const message =
-    'reportClicks has no effect on an alias, because its target counts the clicks; set it only on the target';
-  return new ServiceError('invalid', message, { field: 'reportClicks' });
+/** Returns an error for each option that has no effect because the link is an alias. */
+export function aliasOptionProblems(url: string | undefined, options: LinkAttributes = {}): readonly ServiceError[] {
+  if (!isAliasUrl(url)) return [];
+  const problems: ServiceError[] = [];
+  const add = (field: string, reason: string): void => {
+    const message = `${field} has no effect on an alias, because ${reason}; set it only on the target`;
+    problems.push(new ServiceError('invalid', message, { field }));
+  };
+  // An alias counts only the visits that its own rules or template take. It passes the others on to its target.
+  if (options.reportClicks === true && (options.rules ?? options.urlTemplate) === undefined)
+    add('reportClicks', 'its target counts the clicks');
+  if (options.redirectStatus) add('redirectStatus', 'it always redirects to its target with 302');
+  return problems;
 }
 
 /** A link that exists, here or in an imported file, may lead to another short URL, and its code may be printed. */

@@ -58,7 +58,8 @@ export function planExisting(row: Candidate, used: UsedCode, options: ImportOpti
   if (isForeign(used, options)) return { status: 'conflict', message: 'the code belongs to a link of another owner' };
   if (!isLive(row)) return planRemoved(row, used, options, obstacle);
   if (isBlocked && row.link.block === undefined) return conflict('the existing link is blocked, and was not changed');
-  if (link === undefined) return conflict('the link was purged or has left the trash, so its code stays reserved');
+  if (link === undefined)
+    return conflict('the code stays reserved: its link was imported as deleted, was purged, or is no longer kept');
   const known = { ...used, link };
   const plan = compared(row, known, options);
   if (options.onConflict !== 'update' || isBlocked || row.link.block !== undefined) return plan;

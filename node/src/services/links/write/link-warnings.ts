@@ -4,7 +4,7 @@
 import { splitWarning } from '@shortlink/common/links/ab-tests.ts';
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
-import { aliasOptionsProblem, pathOptionsProblem } from '../fields/check-attributes.ts';
+import { aliasOptionProblems, pathOptionsProblem } from '../fields/check-attributes.ts';
 import type { LinkPolicy } from '../fields/link-fields.ts';
 import { loopWarnings } from '../fields/own-path.ts';
 import { matchesOneCase } from './path-owners.ts';
@@ -24,7 +24,7 @@ export function withWarnings(policy: LinkPolicy, link: Link, isNewCode = false):
   const { code, urlTemplate, rules = [] } = link;
   const warnings: string[] = [];
   // Only an imported or older link has these problems. An import keeps it, because its code may be printed.
-  for (const problem of [pathOptionsProblem(code, link), aliasOptionsProblem(link.url, link)])
+  for (const problem of [pathOptionsProblem(code, link), ...aliasOptionProblems(link.url, link)])
     if (problem !== undefined) warnings.push(problem.message);
   const destinations = link.expiredUrl === undefined ? [link.url] : [link.url, link.expiredUrl];
   for (const { url } of rules) destinations.push(url);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { beforeEach, expect, test } from 'vitest';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import type { NewLink } from '../fields/link-fields.ts';
 import { newLinksService } from '../links.ts';
@@ -71,7 +72,36 @@ test('a disabled or blocked link is a conflict', async () => {
   await links.update(code, { disabled: true }, options);
   await expect(create()).rejects.toMatchObject(conflict(code, 'differs in disabled'));
   await links.setBlocked(code, true, options);
-  await expect(create()).rejects.toMatchObject(conflict(code, 'blocked'));
+  await expect(create()).rejects.toMatchObject(conflict(code, 'is blocked'));
+  await expect(create()).rejects.toThrow('ask an administrator to unblock it, or use another ID');
+});
+
+test.each<[string, (target: Link) => unknown]>([
+  ['has expired', () => (shards.nowMs += 2000)],
+  ['has reached its visit limit', async (target) => takeVisit(dependencies, target, options)],
+  ['is disabled', async ({ code }) => links.update(code, { disabled: true }, options)],
+])('an alias is a conflict, also for reuse, while its target %s', async (state, stop) => {
+  const target = await links.create({ url, code: 'menu', maxVisits: 1, expiresAtMs: shards.nowMs + 2000 }, options);
+  const requests = [{ externalId }, { reuse: true }, { reuse: true, code: 'mneu' }].map((fields) => ({
+    url: 'alias-of:menu',
+    ...fields,
+  }));
+  const codes: string[] = [];
+  for (const request of requests) codes.push((await links.create(request, options)).code);
+  const repeat = async () => links.createBatch(requests, options);
+  const reused = codes.map((code) => ({ link: { code, reused: true } }));
+  expect(await repeat()).toMatchObject(reused);
+  await stop(target);
+  const message = expect.stringContaining(`"menu", which ${state}; update "menu"`) as string;
+  expect(await repeat()).toMatchObject(codes.map((linkCode) => ({ error: { kind: 'conflict', linkCode, message } })));
+  await links.update('menu', { disabled: false, maxVisits: 2, expiresAtMs: null }, options);
+  expect(await repeat()).toMatchObject(reused);
+});
+
+test('a retry returns an alias whose target has not started yet', async () => {
+  await links.create({ url, code: 'menu', validFromMs: shards.nowMs + 2000 }, options);
+  await create({ url: 'alias-of:menu' });
+  expect(await create({ url: 'alias-of:menu' })).toMatchObject({ reused: true });
 });
 
 test('the rows of a batch that have one ID are compared with the link of the first that succeeds', async () => {

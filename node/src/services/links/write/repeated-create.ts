@@ -5,6 +5,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
+import { checkTargetWorks } from '../aliases/alias-targets.ts';
 import type { KeptLink } from '../external-ids/id-records.ts';
 import { isPassword } from '../fields/passwords.ts';
 import { unmetFields } from '../reuse/link-identity.ts';
@@ -16,14 +17,15 @@ import type { CreateContext } from './new-links.ts';
 
 /**
  * Returns the existing link. An error may name it, because a create with an external ID requires permission to read.
- * @throws ServiceError conflict if the link has ended or differs from the request
+ * @throws ServiceError conflict if the link or its target has stopped, or if it differs from the request
  */
 export async function repeatedCreate(
   context: CreateContext,
   request: LinkWithCommand,
-  { link, removal }: KeptLink,
+  { link, removal, isBlocked }: KeptLink,
   options: CallOptions,
 ): Promise<SavedLink> {
+  if (isBlocked) throw conflict(link, 'is blocked', 'ask an administrator to unblock it');
   if (removal === 'expired') throw conflict(link, 'has expired');
   const differences = [
     ...placeDifferences(request, link),
@@ -34,6 +36,7 @@ export async function repeatedCreate(
     const [used] = await usedVisits(context.shards, [link], options);
     if (defined(used, 'visits of a link') >= link.maxVisits) throw conflict(link, 'has reached its visit limit');
   }
+  await checkTargetWorks(context, link, options);
   return { ...withWarnings(context.policy, link), reused: true };
 }
 
@@ -56,7 +59,7 @@ async function wantedOf(
   return (await isPassword(defined(scrypt, 'scrypt'), passwordHash, password)) ? { ...wanted, passwordHash } : wanted;
 }
 
-function conflict({ code, externalId }: Link, problem: string): ServiceError {
-  const message = `the link "${code}" has the external ID "${externalId}", but ${problem}; update or delete that link, or use another ID`;
+function conflict({ code, externalId }: Link, problem: string, remedy = 'update or delete that link'): ServiceError {
+  const message = `the link "${code}" has the external ID "${externalId}", but ${problem}; ${remedy}, or use another ID`;
   return new ServiceError('conflict', message, { field: 'externalId', linkCode: code });
 }

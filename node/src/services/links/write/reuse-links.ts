@@ -3,9 +3,12 @@
 // codes. A request that loses a code to a concurrent request looks again, and normally finds the winner's link.
 import { defined } from '@shortlink/common/assert.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
+import type { Link } from '../../../core/links/rows/link.ts';
 import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { requestKey } from '../../shared/idempotency-keys.ts';
+import { asServiceError } from '../../shared/result-errors.ts';
+import { checkTargetWorks } from '../aliases/alias-targets.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { derivedCodesMax } from '../reuse/link-finder.ts';
 import type { LinkFinder } from '../reuse/link-finder.ts';
@@ -24,13 +27,15 @@ export interface ReuseContext extends CreateContext {
 export async function reuseOrCreate(
   context: ReuseContext,
   requests: readonly CheckedRequest[],
-  { options, settle }: CreateCall,
+  call: CreateCall,
 ): Promise<void> {
+  const { options, settle } = call;
   let open = requests;
   // Each lost race uses up one code of the sequence.
   for (let round = 0; open.length > 0; round++) {
     const findings = await context.finder.find(open.map(wantedOf), options);
     const creates: CheckedRequest[] = [];
+    const found: Promise<void>[] = [];
     const lost = new Set<number>();
     const mayRetry = new Set<number>();
     for (const [i, request] of open.entries()) {
@@ -41,7 +46,7 @@ export async function reuseOrCreate(
       } else if (finding.kind === 'found') {
         // A retry writes nothing, but must still wait for its acknowledgement level.
         actor?.writtenShards?.add(shardOfCode(currentMap(context.shards), finding.link.code));
-        settle(index, { ok: true, link: { ...withWarnings(context.policy, finding.link), reused: true } });
+        found.push(settleFound(context, index, finding.link, call));
       } else if (link.code === undefined && finding.kind === 'unused' && round < derivedCodesMax) {
         mayRetry.add(index);
         creates.push(withChosenCode(context, request, finding.code));
@@ -54,9 +59,16 @@ export async function reuseOrCreate(
       if (!outcome.ok && outcome.error.kind === 'conflict' && mayRetry.has(index)) lost.add(index);
       else settle(index, outcome);
     };
-    await proposeLinks(context, creates, { options, settle: settleUnlessLost });
+    await Promise.all([proposeLinks(context, creates, { options, settle: settleUnlessLost }), ...found]);
     open = open.filter(({ index }) => lost.has(index));
   }
+}
+
+async function settleFound(context: CreateContext, index: number, link: Link, call: CreateCall): Promise<void> {
+  await checkTargetWorks(context, link, call.options).then(
+    () => call.settle(index, { ok: true, link: { ...withWarnings(context.policy, link), reused: true } }),
+    (error: unknown) => call.settle(index, { ok: false, error: asServiceError(error) }),
+  );
 }
 
 function wantedOf({ link }: CheckedRequest): WantedLink {

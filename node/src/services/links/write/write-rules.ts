@@ -42,7 +42,7 @@ import { asServiceError } from '../../shared/result-errors.ts';
 import { recordAliases } from '../aliases/alias-records.ts';
 import { blockedAliases } from '../aliases/alias-targets.ts';
 import { claimExternalId } from '../external-ids/id-claims.ts';
-import { aliasOptionsProblem, checkDestinations } from '../fields/check-attributes.ts';
+import { aliasOptionProblems, checkDestinations } from '../fields/check-attributes.ts';
 import { anonymousCreatorId } from '../fields/link-fields.ts';
 import { pastedCode } from '../visit/pasted-code.ts';
 import { aliasErrors, checkAliasChange, checkBlockedAlias, reuseErrors } from './alias-rules.ts';
@@ -138,7 +138,7 @@ export async function creationErrors(
     } catch (error) {
       return asServiceError(error);
     }
-    const problem = existed ? undefined : aliasOptionsProblem(link.url, attributes);
+    const problem = existed ? undefined : aliasOptionProblems(link.url, attributes)[0];
     if (problem !== undefined) return problem;
     if (owns !== undefined && code !== undefined && relatedCodes(context.policy, code).length > 0)
       claims.set(index, { code, owns, by: 'creation' });
@@ -312,7 +312,7 @@ function writerOf(actor: Caller | undefined, creatorId = ''): Writer {
 function dependsOnLink(context: CreateContext, update: UpdateLink, actor: Caller | undefined): boolean {
   if (isBesideOperator(context, actor)) return true;
   const { code, disabled, expiresAtMs, attributes = {} } = update;
-  if (attributes.reportClicks === true) return true;
+  if (attributes.reportClicks === true || attributes.redirectStatus) return true;
   if (attributes.externalId || isAliasUrl(update.url) || ruleProblems(attributes.rules ?? []).length > 0) return true;
   // A client must not change these on an alias of a blocked link.
   if (actor !== undefined && (update.url ?? disabled ?? attributes.rules ?? attributes.urlTemplate) !== undefined)
@@ -337,8 +337,9 @@ async function checkChange(context: CreateContext, change: Change, options: Writ
   const { domain } = splitCode(code);
   const { owns } = writer;
   if (before.removal !== 'deleted') checkUndeclaredFields(context, { before: before.link, after }, options.actor);
-  const problem = aliasOptionsProblem(after.url, after);
-  if (problem !== undefined && aliasOptionsProblem(before.link.url, before.link) === undefined) throw problem;
+  const kept = aliasOptionProblems(before.link.url, before.link).map(({ field }) => field);
+  const problem = aliasOptionProblems(after.url, after).find(({ field }) => !kept.includes(field));
+  if (problem !== undefined) throw problem;
   await checkBlockedAlias(context, { before: before.link, after, endsRemoval, isExempt: writer.isExempt }, options);
   const parsed = parseLinkUrl(after.url);
   if (parsed.kind === 'alias' && (after.url !== before.link.url || endsRemoval))
