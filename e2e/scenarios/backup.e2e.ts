@@ -135,7 +135,7 @@ it('if the meta group leader is killed during a backup, the backup still complet
 
   const options = auditSettings.flatMap((one) => ['--set', one]);
   const rebuilt = await rebuild('--from', backups.url, '--backup', 'first', ...options);
-  expect(rebuilt).toMatchObject({ exitCode: 0, err: expect.stringContaining('repeat the withdrawals among them') });
+  expect(rebuilt).toMatchObject({ exitCode: 0, err: expect.stringContaining('all sessions end') });
   await using restored = await TestCluster.open(rebuilt.place);
   for (const code of ['cold', ...acknowledged]) expect((await visitWithRetry(restored.node(0), code)).status).toBe(302);
   expect(await run(restored, 'get', 'greeting')).toBe('hello');

@@ -3,8 +3,12 @@
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { clusterManifestPrefix, manifestsPrefix } from '../../../core/backup/backup-names.ts';
+import { currentClusters } from '../../../core/backup/restore/inventory.ts';
+import type { ListedCluster } from '../../../core/backup/restore/inventory.ts';
 import { clusterOfName } from '../../../core/lifecycle/chunk-names.ts';
 import type { ObjectPage, ObjectStore } from '../../../ports/object-store.ts';
+import type { BackupStore } from '../../cold/object-store/documents.ts';
+import { readMarkers } from '../../cold/object-store/supersession.ts';
 
 const timeoutMs = 30_000;
 /**
@@ -35,6 +39,18 @@ export async function* clustersIn(objects: ObjectStore): AsyncGenerator<ClusterI
       page = page.nextCursor === undefined ? undefined : await pageOf(digit, page.nextCursor);
     }
   }
+}
+
+/** Returns the clusters that a restore can use if the user names none. @throws ObjectStoreError */
+export async function defaultSources(store: BackupStore): Promise<readonly ClusterId[]> {
+  const clusters: ListedCluster[] = [];
+  for await (const clusterId of clustersIn(store.objects))
+    clusters.push({ clusterId, hasUploads: await hasUploads(store.objects, clusterId), map: undefined });
+  const markers = await readMarkers(
+    store,
+    clusters.map(({ clusterId }) => clusterId),
+  );
+  return currentClusters({ clusters, markers }).map(({ clusterId }) => clusterId);
 }
 
 /** @throws ObjectStoreError */

@@ -7,7 +7,6 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import type { SalvageRequest, SalvageResult, ShardCopy } from '@shortlink/common/salvage/messages.ts';
 import { checkpointPrefix } from '../../../core/backup/backup-names.ts';
-import { currentClusters } from '../../../core/backup/restore/inventory.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { SalvageState } from '../../../ports/admin.ts';
 import { listSequence } from '../../cold/object-store/documents.ts';
@@ -15,7 +14,7 @@ import { listHistory } from '../../cold/object-store/history-guard.ts';
 import type { StoredHistory } from '../../cold/object-store/history-guard.ts';
 import type { EngineApi } from '../../contract/engine-api.ts';
 import { readDocumentOrError } from '../backup/damage.ts';
-import { readListing } from '../restore/read-inventory.ts';
+import { defaultSources } from '../backup/find-clusters.ts';
 import { exportReplicas } from './export-replicas.ts';
 import type { ExportContext } from './export-replicas.ts';
 import { getSalvageDocument, lostFile, markerName, putSalvageDocument, survivorPrefix } from './salvage-documents.ts';
@@ -63,8 +62,8 @@ export async function salvageNode(
     await exportReplicas({ ...store, nodeId: state.nodeId, map, backedUp });
   }
   const { replicas, divergedShards } = state;
-  const sources = request.dryRun ? [] : currentClusters(await readListing(store, 'source'));
-  const isDefaultSource = sources.length === 1 && sources[0]?.clusterId === store.clusterId;
+  const sources = request.dryRun ? [] : await defaultSources(store);
+  const isDefaultSource = sources.length === 1 && sources[0] === store.clusterId;
   return { replicas, divergedShards, checkpoints, isDefaultSource };
 }
 

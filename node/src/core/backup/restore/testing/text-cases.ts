@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the lines of a case in `testdata/plans.txt` into an inventory, and the resulting plan into text.
 import { defined } from '@shortlink/common/assert.ts';
+import { emptyBytes } from '@shortlink/common/bytes.ts';
 import type { ClusterMap } from '../../../cluster/cluster-map.ts';
+import { formed } from '../../../cluster/testing/maps.ts';
 import { entryOf } from '../../backup-heads.ts';
 import type { BackupVersion } from '../../backup-lineage.ts';
 import { documentVersion } from '../../manifests.ts';
@@ -57,18 +59,25 @@ function optionsOf(words: Line['words']): SourceOptions {
   };
 }
 
-/** A plan reads only these fields of a map. */
+const template = defined(formed({ nodes: 1, shards: 1 }).map, 'the map of a new cluster');
+
 function mapOf(clusterId: string, words: Line['words']): ClusterMap {
   const origin = words.get('restored-from');
   const count = Number(words.get('count') ?? 1);
   const rebuilt = origin === undefined ? undefined : { origin, count, isCopy: words.has('copy') };
-  const nodes = [{ id: `node-of-${clusterId}` }];
-  return { clusterId, policy: { rebuilt }, nodes, shards: [{ id: 1 }] } as unknown as ClusterMap;
+  const nodes = template.nodes.map((node) => ({ ...node, id: `node-of-${clusterId}` }));
+  return { ...template, clusterId, policy: { ...template.policy, rebuilt }, nodes };
 }
 
 function shardOf(words: Line['words']): BackupManifest['shards'][number] {
-  const checkpoint = { shard: 1, revision: Number(words.get('revision') ?? 1), timeMs: 0, parts: [] };
-  return { manifest: { shard: 1, chunks: [] }, checkpoint } as unknown as BackupManifest['shards'][number];
+  const { clusterId, policy } = template;
+  const revision = Number(words.get('revision') ?? 1);
+  const position = { shard: 1, index: 1, term: 1, revision, timeMs: 0, chunkSetVersion: 0, generations: [] };
+  const shared = { ...position, version: documentVersion, clusterId, garbage: [] } as const;
+  return {
+    manifest: { ...shared, kind: 'shard', range: { start: emptyBytes }, policy, chunks: [], exported: [], merging: [] },
+    checkpoint: { ...shared, kind: 'checkpoint', takenAtMs: 0, idempotencyEpochs: [], parts: [] },
+  };
 }
 
 function stateOf({ id, words }: Line): SourceState {
