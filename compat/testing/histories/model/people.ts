@@ -115,6 +115,8 @@ export class Human {
   isInvitedWithoutAccount = false;
   /** Set once a successor has taken their place. */
   hasLeft = false;
+  /** Whether their latest deactivation as a guest names its issuer, and so outlasts a change of provider. */
+  isIssuerStored = false;
   /** Whether the team may still list their address, or one of their IDs. */
   wasAddedToTeam = false;
   /** Set if they were deleted while they were banned, and the deletion did not say that this ends the ban. */

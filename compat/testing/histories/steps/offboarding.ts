@@ -88,6 +88,7 @@ async function deactivate(turn: Turn): Promise<void> {
   const { users } = await turn.connection.asRoot('listUsers', { addressKeys: true });
   turn.intent.notices = noticesIn(users).join(' ');
   withdraw(turn, human);
+  if (human.offboarded !== 'deactivated') human.isIssuerStored = turn.hasRelease('unreleased');
   human.offboarded = 'deactivated';
 }
 

@@ -174,8 +174,8 @@ async function leaveGroup(turn: Turn): Promise<void> {
 /** Checks that the keys of a person stop working. They may work again after the next sign-in. */
 async function suspend(turn: Turn, entry: Entry): Promise<void> {
   const { world, connection, intent } = turn;
-  if (!turn.hasRelease('unreleased')) return;
   intent.suspended.add(entry.human);
+  if (!turn.hasRelease('unreleased')) return;
   await connection.driver.advance(freshMs);
   for (const key of world.people.credentials.filter((one) => one.entry === entry))
     if (['personal key', 'team key', 'held key'].includes(key.kind))
@@ -242,9 +242,11 @@ async function changeProvider(turn: Turn): Promise<void> {
   const { people, settings } = turn.world;
   turn.onlyIf(settings.provider === 'first' && people.entries.some(({ provider }) => provider !== undefined));
   await restart(turn, { provider: 'second' });
-  // A guest can be invited again. The credentials that a deactivation revoked must stay revoked.
+  // A guest can be invited again, unless their deactivation names its issuer. The credentials that a deactivation revoked must stay revoked.
   for (const human of people.humans.filter(({ offboarded }) => offboarded === 'deactivated')) {
-    const readmitted = human.entries.filter(({ provider }) => provider === undefined || turn.isBeforeUpgrade);
+    const readmitted = human.entries.filter(({ provider }) =>
+      provider === undefined ? !human.isIssuerStored : turn.isBeforeUpgrade,
+    );
     for (const entry of readmitted) entry.isWithdrawn = false;
     human.offboarded = readmitted.length === human.entries.length ? undefined : 'disabled';
   }

@@ -37,6 +37,7 @@ const kinds = [
   'scimGroup',
   'indexEntry',
   'indexProgress',
+  'signInOptions',
   'sharedReport',
   'reportKey',
   'utmPreset',

@@ -105,3 +105,20 @@ export function missingGrant(permission: Permission): ServiceError {
       : `the grant "${formatGrant(permission)}"`;
   return new ServiceError('forbidden', `the token lacks ${grant}`, { reason: 'missingGrant', field: permission.field });
 }
+
+/**
+ * Whether the principal can answer for a key or webhook in place of the person who set it up. That person may know the
+ * token of an application's or a colleague's key, which could otherwise remove itself from the list of remaining access.
+ */
+export function mayTakeOver(principal: Principal | undefined): boolean {
+  return principal !== undefined && principal.isHeld !== true && viewerOf(principal).isProgram !== true;
+}
+
+/** @throws ServiceError forbidden */
+export function requireMayTakeOver(principal: Principal | undefined): void {
+  if (!mayTakeOver(principal))
+    throw new ServiceError(
+      'forbidden',
+      'a take-over requires your own session, a personal key or a static admin token',
+    );
+}

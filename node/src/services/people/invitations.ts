@@ -100,7 +100,8 @@ export class Invitations {
     await stores.teams.requireAll(teams, options);
     await this.#requireNoProviderUser(user, options);
     const existing = people.find((one) => one.id !== stores.users.idOf(one));
-    if (existing !== undefined && !isEnabled(existing)) throw noAccess(existing);
+    if (existing !== undefined && !isEnabled(existing))
+      throw noAccess(existing, stores.users.hasFormerAccount(existing));
     const stored = existing ?? (await stores.users.add(user, options));
     // The random epoch shows whether this request created the user.
     if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)
@@ -124,7 +125,7 @@ export class Invitations {
     if (user.isStandIn !== true) this.#requireEnabled();
     const isReturning = stores.users.isProviderGone(user);
     if (!isReturning) invitedPart(user);
-    if (!isEnabled(user)) throw noAccess(user);
+    if (!isEnabled(user)) throw noAccess(user, stores.users.hasFormerAccount(user));
     await this.#requireNoProviderUser(user, options);
     if (isReturning) await this.#leaveProvider(user, role, options);
     else if (role !== undefined && stores.users.roleOf(user) === undefined) await this.assign(user, { role }, options);
@@ -353,9 +354,11 @@ function usesProvider({ name, email = name }: StoredUser): ServiceError {
   );
 }
 
-function noAccess({ name, email = name, invited, disabled }: StoredUser): ServiceError {
+function noAccess({ name, email = name, invited, disabled }: StoredUser, hasFormerAccount = false): ServiceError {
   const state =
-    invited && !disabled ? 'deactivated; reactivate them at the identity provider' : 'disabled; enable them';
+    invited && !disabled && !hasFormerAccount
+      ? 'deactivated; reactivate them at the identity provider'
+      : 'disabled; enable them';
   return new ServiceError(
     'preconditionFailed',
     `${name} is ${state} if they have returned, or delete them if ${email} now belongs to someone else`,

@@ -75,6 +75,7 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
     invited: invited && {
       ...invited,
       externalId: linked?.externalId,
+      issuer: linked?.issuer,
       invitedBy: union(target.invited?.invitedBy, source.invited?.invitedBy),
     },
     isEmailConfirmed: isConfirmed,

@@ -20,7 +20,7 @@ import { addressIn, isLive } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
 
 const roundIntervalMs = 1000;
-const followerIntervalMs = 5000;
+const waitIntervalMs = 5000;
 const timeoutMs = 30_000;
 
 /** Gives a key its stored holder, if it can have one. Authentication also calls this, so no key waits for the job. */
@@ -57,23 +57,33 @@ async function storeHolder(stores: PeopleStores, id: string, options: WriteOptio
   await users.add(user, options);
 }
 
-/** `newCall` returns the deadline of each step. */
-export async function migrateKeys(stores: DetachStores, newCall: () => WriteOptions): Promise<void> {
+/** Returns false if the suspensions could not be stored yet. `newCall` returns the deadline of each step. */
+export async function migrateKeys(stores: DetachStores, newCall: () => WriteOptions): Promise<boolean> {
   const { users, apiKeys } = stores;
   const keys = (await apiKeys.listService(newCall())).filter(isUnrevoked);
   for (const key of keys) await bindKey(stores, key, newCall());
   for (const key of keys.filter(({ isApplication }) => isApplication === true))
     if (await isOwnerIdOfPerson(stores, key.creatorId, newCall())) await detachKey(stores, key, newCall());
+  await users.signInOptions.publish(newCall());
   const people = (await users.allWithTombstones(newCall())).filter(isLive);
-  if (people.some((user) => !user.invited && isEnabled(user) && users.roleOf(user) === 'admin'))
-    await users.dismissStandIns(newCall());
+  const hasProviderAdmin = people.some((user) => !user.invited && isEnabled(user) && users.roleOf(user) === 'admin');
+  if (hasProviderAdmin) await users.dismissStandIns(newCall());
+  if (!(await users.signInOptions.areShared(newCall()))) return false;
+  for (const { id, invited, isDeactivated } of people)
+    if (invited && isDeactivated && invited.issuer === undefined)
+      await users.linkGuest(id, invited.externalId, newCall());
   // These people are suspended by the options so far, so other options would give them their access back.
-  const isOff = (user: StoredUser): boolean => (user.invited ? !users.allowsInvitations : users.isProviderGone(user));
-  for (const { id, suspendedAtMs, isStandIn } of people.filter(isOff))
-    if (suspendedAtMs === undefined && isStandIn !== true) await users.suspend(id, newCall(), isOff);
+  // Only an administrator can end an invited person's suspension, so one must remain.
+  const isOff = (user: StoredUser): boolean =>
+    user.invited
+      ? !users.allowsInvitations && (hasProviderAdmin || user.invited.role !== 'admin')
+      : users.isProviderGone(user);
+  for (const { id, suspendedAtMs } of people.filter(isOff))
+    if (suspendedAtMs === undefined) await users.suspend(id, newCall(), isOff);
+  return true;
 }
 
-/** Runs the migration on the leader of the first shard, until it has succeeded at a level that stores suspensions. */
+/** Publishes this node's options, and runs the migration on the leader of the first shard until it has stored the suspensions. */
 export class KeyMigration {
   readonly #tools: ServiceDependencies & JobTools & DetachStores;
   readonly #jobs: JobScheduler;
@@ -92,19 +102,20 @@ export class KeyMigration {
   }
 
   async round(): Promise<void> {
-    const { shards, clock, onRound } = this.#tools;
+    const { shards, clock, users, onRound } = this.#tools;
     const map = shards.map();
     if (map === undefined || this.#jobs.isStopped || clock.monotonicMs() < this.#nextMs) return;
-    const isFinal = hasPeopleLevel(this.#tools);
-    if (this.#hasRun && !isFinal) return;
+    if (this.#hasRun && !hasPeopleLevel(this.#tools)) return;
+    const newCall = (): WriteOptions => callWithin(clock, timeoutMs);
+    await users.signInOptions.publish(newCall());
     const isLeader = (await ledShards(this.#tools)).some((id) => id === map.shards[0]?.id);
-    if (!isLeader) {
-      this.#nextMs = clock.monotonicMs() + followerIntervalMs;
+    if (!isLeader || (this.#hasRun && !(await users.signInOptions.areShared(newCall())))) {
+      this.#nextMs = clock.monotonicMs() + waitIntervalMs;
       return;
     }
-    await migrateKeys(this.#tools, () => callWithin(clock, timeoutMs));
+    const isComplete = await migrateKeys(this.#tools, newCall);
     this.#hasRun = true;
-    if (!isFinal) return;
+    if (!isComplete) return;
     // A stopped scheduler no longer reports its round, so an earlier failure would remain a health problem.
     onRound?.('keyMigration', undefined);
     this.stop();

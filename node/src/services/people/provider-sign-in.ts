@@ -89,7 +89,7 @@ async function earlierPeople(
   const { users } = stores;
   const listed = isEmailUnverified === true ? [] : await listedAt(stores, [email], options);
   const people = listed.filter((user) => !users.hasUnverifiedAddress(user));
-  if (people.some((user) => user.disabled || (user.isDeactivated && users.isProviderGone(user))))
+  if (people.some((user) => user.disabled || (user.isDeactivated && users.hasFormerAccount(user))))
     throw new SignInError(
       'denied',
       'An earlier account with your address is disabled.',
@@ -108,17 +108,15 @@ async function continuedOf(
   profile: SignInProfile,
   options: WriteOptions,
 ): Promise<User | undefined> {
-  const { verifiedAddress, subject } = profile;
+  const { verifiedAddress } = profile;
   if (verifiedAddress === undefined) return undefined;
   const ownId = users.externalIdOf(profile);
   const mayContinue = async (user: User): Promise<boolean> => {
     if (users.confirmedAddressOf(user) !== verifiedAddress) return false;
-    if (user.invited !== undefined) return (user.invited.externalId ?? ownId) === ownId && !users.isLongSuspended(user);
+    if (await users.isLongSuspended(user, options)) return false;
+    if (user.invited !== undefined) return (users.externalIdOf(user) ?? ownId) === ownId;
     if (!users.isProviderGone(user)) return false;
-    // The same subject shows that only the provider's URL has changed.
-    if (user.subject === subject) return true;
-    const { externalId } = users.accountOf(user);
-    return !users.isLongSuspended(user) && !(await scimUsers.hasLeftAddress(externalId, verifiedAddress, options));
+    return !(await scimUsers.hasLeftAddress(users.accountOf(user).externalId, verifiedAddress, options));
   };
   const candidates: User[] = [];
   for (const user of people) if (await mayContinue(user)) candidates.push(user);

@@ -14,6 +14,8 @@ import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.t
 import { newId } from '../shared/secrets.ts';
 import { hasPeopleLevel } from './people-level.ts';
 import type { ScimRecord, ScimUsers } from './scim-users.ts';
+import type { Sessions } from './sessions.ts';
+import { deleteSessions } from './user-lifecycle.ts';
 import { isInGroup } from './user-policy.ts';
 import type { User, Users } from './users.ts';
 
@@ -36,6 +38,7 @@ interface Group extends ScimRecord<GroupAttributes> {
 interface Stores {
   readonly users: Users;
   readonly scimUsers: ScimUsers;
+  readonly sessions: Sessions;
 }
 
 export type ScimGroup = Group & { readonly id: string };
@@ -130,8 +133,9 @@ export class ScimGroups {
     for (const user of people.filter(({ invited, suspendedAtMs }) => (invited ?? suspendedAtMs) === undefined)) {
       const accountId = accountIds.get(users.externalIdOf(user));
       if (accountId === undefined || kept.has(memberOf(accountId))) continue;
-      if (removed.has(memberOf(accountId)) || (isReplaced && hasGroup(user, attributes)))
-        await users.suspend(user.id, options);
+      if (!removed.has(memberOf(accountId)) && !(isReplaced && hasGroup(user, attributes))) continue;
+      await users.suspend(user.id, options);
+      await deleteSessions(this.#stores, user, options);
     }
   }
 

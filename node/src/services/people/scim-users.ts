@@ -256,7 +256,7 @@ export class ScimUsers {
   /** Whether the account has deactivated this user at its address before `oidc.issuer` changed. */
   #isFormerLeaver({ externalId }: Identity, user: User): boolean {
     const { users } = this.#stores;
-    return user.isDeactivated && users.isProviderGone(user) && users.accountOf(user).externalId === externalId;
+    return user.isDeactivated && users.hasFormerAccount(user) && users.accountOf(user).externalId === externalId;
   }
 
   async #unmatchedUser(

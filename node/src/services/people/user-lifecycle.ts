@@ -16,7 +16,6 @@ import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
 import { principalIdsOf } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
-import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
 
 export interface UserStores extends KeyStores {
@@ -38,7 +37,7 @@ export async function disableUser(
 
 export async function enableUser(stores: UserStores, user: User, options: WriteOptions): Promise<User> {
   const { users } = stores;
-  if (user.isDeactivated && !users.isProviderGone(user))
+  if (user.isDeactivated && !users.hasFormerAccount(user))
     throw new ServiceError(
       'preconditionFailed',
       `the identity provider has deactivated user ${user.id}; reactivate them there`,
@@ -53,8 +52,9 @@ export async function readmit(stores: UserStores, user: StoredUser, options: Wri
   const { users } = stores;
   await revokeAll(stores, user, options);
   await users.endInvitationsBy(user, options);
-  if (!users.isProviderGone(user) || !(await users.isDeactivated(user, options))) return;
-  await users.deactivations.remove(users.accountOf(user), options);
+  if (!users.hasFormerAccount(user) || !(await users.isDeactivated(user, options))) return;
+  if (user.invited === undefined) await users.deactivations.remove(users.accountOf(user), options);
+  else await users.linkGuest(user.id, undefined, options);
   users.recordDeactivation([user], false, options);
 }
 
@@ -74,7 +74,7 @@ export async function deactivate(
   if (before === undefined) await users.deactivations.add(externalId, options);
   const isNew = before === undefined || before.isUnaudited === true;
   for (const guest of isNew ? await listedAt(stores, addresses, options) : [])
-    if (guest.invited !== undefined && !guest.isDeactivated) await linkGuest(stores, guest.id, externalId, options);
+    if (guest.invited !== undefined && !guest.isDeactivated) await users.linkGuest(guest.id, externalId, options);
   const matches = await users.withExternalId(externalId, options);
   if (isNew) {
     users.recordDeactivation(matches, true, options);
@@ -94,21 +94,10 @@ export async function reactivate(stores: UserStores, externalId: string, options
   const matches = await users.withExternalId(externalId, options);
   for (const user of matches) {
     await readmit(stores, user, options);
-    if (user.invited !== undefined) await linkGuest(stores, user.id, undefined, options);
+    if (user.invited !== undefined) await users.linkGuest(user.id, undefined, options);
   }
   await users.deactivations.remove({ externalId }, options);
   users.recordDeactivation(matches, false, options);
-}
-
-async function linkGuest(
-  { users }: PeopleStores,
-  id: string,
-  externalId: string | undefined,
-  options: WriteOptions,
-): Promise<void> {
-  await users.modify(id, options, (user = userNotFound(id)) =>
-    user.invited ? { ...user, invited: { ...user.invited, externalId } } : user,
-  );
 }
 
 /** Deletes a user whom `disableUser` has just disabled. */
@@ -137,7 +126,11 @@ export async function signOutEverywhere(stores: UserStores, user: User, options:
   await Promise.all(keys.map(async (key) => stores.sessions.deleteAll(principalIdOf(key), options)));
 }
 
-export async function deleteSessions({ sessions }: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
+export async function deleteSessions(
+  { sessions }: Pick<UserStores, 'sessions'>,
+  user: StoredUser,
+  options: WriteOptions,
+): Promise<void> {
   await Promise.all(principalIdsOf(user).map(async (id) => sessions.deleteAll(id, options)));
 }
 

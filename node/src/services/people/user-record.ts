@@ -32,6 +32,8 @@ export interface Invited {
   readonly invitedBy: readonly string[];
   /** The SCIM account that has deactivated the user. A stored user may also name an active account. */
   readonly externalId?: string | undefined;
+  /** The provider of that account. If it is not stored, it is the configured one. */
+  readonly issuer?: string | undefined;
   readonly invitation?: Invitation | undefined;
 }
 
@@ -79,6 +81,7 @@ const isInvited = hasFields<Invited>({
   sessionEpoch: isText,
   invitedBy: isListOf(isText),
   externalId: isOptional(isText),
+  issuer: isOptional(isText),
   invitation: isOptional(isInvitation),
 });
 

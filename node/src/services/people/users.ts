@@ -18,6 +18,7 @@ import { Deactivations, invitedAdmins } from './deactivations.ts';
 import type { Account } from './deactivations.ts';
 import { hasPeopleLevel } from './people-level.ts';
 import { RecordCache } from './record-cache.ts';
+import { SignInOptions } from './sign-in-options.ts';
 import { userEvent } from './user-event.ts';
 import { externalIdOf, keyGraceMs, keysValidUntilMs, roleOf } from './user-policy.ts';
 import type { Profile, SignInProfile, UserPolicy } from './user-policy.ts';
@@ -51,10 +52,12 @@ type Person = Profile & Pick<User, 'invited' | 'isStandIn' | 'suspendedAtMs'>;
 /** Beyond this, reading all users takes fewer requests. */
 const pointReadsMax = 64;
 const authenticationTimeoutMs = 5000;
+const clockSkewMs = 5 * 60_000;
 
 /** All methods that take options throw ServiceError. */
 export class Users {
   readonly deactivations: Deactivations;
+  readonly signInOptions: SignInOptions;
   readonly #dependencies: ServiceDependencies;
   readonly #store: IndexedRecords<StoredUser>;
   readonly #cache: RecordCache<User>;
@@ -67,6 +70,8 @@ export class Users {
     this.#policy = policy;
     this.#store = new IndexedRecords(dependencies, jsonRecords('user', isUser), indexKeysOf);
     this.deactivations = new Deactivations(dependencies, policy.issuer);
+    const ways = { issuer: bareIssuer(policy.issuer), invitations: this.allowsInvitations };
+    this.signInOptions = new SignInOptions(dependencies, ways);
     this.#cache = new RecordCache({ get: async (id, options) => this.#get(id, options) }, dependencies.clock);
   }
 
@@ -81,9 +86,11 @@ export class Users {
 
   /** Suspends the invited administrators, because an administrator has signed in through the provider. */
   async dismissStandIns(options: WriteOptions): Promise<void> {
-    if (!this.admitsStandIns || (await this.deactivations.has(invitedAdmins, options))) return;
-    for (const { id, isStandIn } of await this.allWithTombstones(options))
-      if (isStandIn === true) await this.suspend(id, options, ({ invited }) => invited !== undefined);
+    if (this.allowsInvitations || (await this.deactivations.has(invitedAdmins, options))) return;
+    const isDue = ({ invited }: StoredUser): boolean => invited?.role === 'admin';
+    if (await this.signInOptions.areShared(options))
+      for (const { id } of (await this.allWithTombstones(options)).filter(isDue))
+        await this.suspend(id, options, isDue);
     await this.deactivations.add(invitedAdmins.externalId, options);
   }
 
@@ -156,14 +163,39 @@ export class Users {
   }
 
   /** Whether the user's keys have been suspended for longer than `oidc.keyGraceDays`, so that the user may have left. */
-  isLongSuspended({ suspendedAtMs = Infinity, lastSignInAtMs, invited }: User): boolean {
+  async isLongSuspended(user: User, options: WriteOptions): Promise<boolean> {
+    const { suspendedAtMs = Infinity, lastSignInAtMs, invited } = user;
     const graceMs = keyGraceMs(this.#policy);
-    const sinceMs = Math.min(suspendedAtMs, invited ? Infinity : lastSignInAtMs + graceMs);
+    const sinceMs = Math.min(
+      suspendedAtMs,
+      invited ? await this.#uninvitedAtMs(user, options) : lastSignInAtMs + graceMs,
+    );
     return this.#dependencies.clock.nowMs() - sinceMs > graceMs;
+  }
+
+  /** Returns when the move to the provider ended an invited user's access, or `Infinity` if it has not. */
+  async #uninvitedAtMs({ invited, createdAtMs, lastSignInAtMs }: StoredUser, options: WriteOptions): Promise<number> {
+    if (invited === undefined || this.allowsInvitations) return Infinity;
+    const move = await this.deactivations.get(invitedAdmins.externalId, options);
+    return Math.floor(Math.max(move?.atMs ?? Infinity, createdAtMs, lastSignInAtMs));
+  }
+
+  /** Whether the person's account, or the one that has deactivated a guest, is at a provider that is no longer configured. */
+  hasFormerAccount({ invited, issuer }: Person): boolean {
+    return bareIssuer(invited ? (invited.issuer ?? this.#policy.issuer) : issuer) !== bareIssuer(this.#policy.issuer);
+  }
+
+  /** Records which account has deactivated a guest, or that none has. */
+  async linkGuest(id: string, externalId: string | undefined, options: WriteOptions): Promise<void> {
+    const issuer = externalId !== undefined && hasPeopleLevel(this.#dependencies) ? this.#policy.issuer : undefined;
+    await this.modify(id, options, (user = userNotFound(id)) =>
+      user.invited ? { ...user, invited: { ...user.invited, externalId, issuer } } : user,
+    );
   }
 
   /** Returns the account whose deactivation covers the person. That of a former provider still does. */
   accountOf(person: Person): Account {
+    if (person.invited) return { externalId: person.invited.externalId, issuer: person.invited.issuer };
     if (!this.isProviderGone(person)) return { externalId: this.externalIdOf(person) };
     return {
       externalId: person.issuer === '' ? undefined : (person.objectId ?? person.subject),
@@ -259,20 +291,21 @@ export class Users {
     await this.modify(id, options, (user = userNotFound(id)) => signedOut(user, newId(this.#dependencies)));
   }
 
-  /** Withdraws a user's access until their next sign-in. Returns false if the feature level does not allow that yet. */
-  async suspend(
-    id: string,
-    options: WriteOptions,
-    isDue: (user: StoredUser) => boolean = () => true,
-  ): Promise<boolean> {
-    if (!hasPeopleLevel(this.#dependencies)) return false;
+  /**
+   * Withdraws a user's access until their next sign-in. Below the feature level for that, it ends the grace period of their
+   * keys instead, and the caller must delete their sessions. The keys of an invited user have no such period.
+   */
+  async suspend(id: string, options: WriteOptions, isDue: (user: StoredUser) => boolean = () => true): Promise<User> {
     const nowMs = Math.floor(this.#dependencies.clock.nowMs());
-    await this.modify(id, options, (user = userNotFound(id)) =>
-      isDue(user)
-        ? { ...signedOut(user, newId(this.#dependencies)), suspendedAtMs: user.suspendedAtMs ?? nowMs }
-        : user,
-    );
-    return true;
+    const known = await this.findOrRemains(id, options);
+    const sinceMs = Math.min(nowMs, await this.#uninvitedAtMs(known, options));
+    const lapsedMs = Math.max(1, nowMs - keyGraceMs(this.#policy) - clockSkewMs);
+    return this.modify(id, options, (user = userNotFound(id)) => {
+      if (!isDue(user)) return user;
+      if (hasPeopleLevel(this.#dependencies))
+        return { ...signedOut(user, newId(this.#dependencies)), suspendedAtMs: user.suspendedAtMs ?? sinceMs };
+      return user.invited || user.lastSignInAtMs <= lapsedMs ? user : { ...user, lastSignInAtMs: lapsedMs };
+    });
   }
 
   /** Permanently invalidates the unused invitations that a user has created. It reads all users. */
@@ -417,6 +450,7 @@ export class Users {
 
   /** Returns the ID under which SCIM deactivates the person. */
   externalIdOf(person: Person): string | undefined {
+    if (this.hasFormerAccount(person)) return undefined;
     return person.invited ? person.invited.externalId : externalIdOf(this.#policy, person);
   }
 

@@ -44,6 +44,7 @@ export const recordKinds = {
   scimGroup: 72,
   indexEntry: 73,
   indexProgress: 74,
+  signInOptions: 75,
   sharedReport: 80,
   reportKey: 81,
   utmPreset: 90,

@@ -21,6 +21,7 @@ interface Invited {
   readonly role: Role;
   readonly sessionEpoch: string;
   readonly externalId?: string | undefined;
+  readonly issuer?: string | undefined;
 }
 
 export interface Person {
@@ -90,7 +91,12 @@ export const isPerson = hasFields<Person>({
   disabled: isFlag,
   suspendedAtMs: isOptional(isCount),
   invited: isOptional(
-    hasFields<Invited>({ role: isOneOf(...roles), sessionEpoch: isText, externalId: isOptional(isText) }),
+    hasFields<Invited>({
+      role: isOneOf(...roles),
+      sessionEpoch: isText,
+      externalId: isOptional(isText),
+      issuer: isOptional(isText),
+    }),
   ),
   isTombstone: isOptional(isFlag),
   mergedInto: isOptional(isText),
@@ -155,6 +161,7 @@ export function remainingPerson(restored: Person, newer: Person, target: Person 
     role: remainingRole(restored.invited.role, newer.invited.role),
     sessionEpoch: newer.invited.sessionEpoch,
     externalId: newer.invited.externalId ?? restored.invited.externalId,
+    issuer: (newer.invited.externalId === undefined ? restored.invited : newer.invited).issuer,
   });
   // The former address may be someone else's, whose sign-in would continue this person.
   return withFields(person, { invited, email: newer.email });

@@ -13,7 +13,7 @@ import { describePerson } from '../../../services/people/people.ts';
 import { keySuspension, loadHolder } from '../../../services/people/suspensions.ts';
 import type { User } from '../../../services/people/users.ts';
 import { linearizable } from '../../../services/shared/dependencies.ts';
-import { authenticationDisabled } from '../../auth/authorization.ts';
+import { authenticationDisabled, mayTakeOver, requireMayTakeOver } from '../../auth/authorization.ts';
 import { checkGrants, formatGrant, grantWarning, ownerOf, parseGrant } from '../../auth/grants.ts';
 import { limitedTo } from '../../auth/user-principals.ts';
 import { describeKey } from '../../shared/describe-change.ts';
@@ -76,11 +76,13 @@ export function apiKeyHandlers(stores: PeopleServices): Handlers<typeof apiKeyOp
     getApiKey: async ({ id }, { options }) => toJson(await apiKeys.get(id, options)),
     updateApiKey: async (
       { id, body: { expiresAt, requestsPerMinute, application, takeOver } },
-      { options, describeChange },
+      { options, principal, describeChange },
     ) => {
       describeChange(`${apiKeyPrefix}${id}`, { takenOver: takeOver });
+      if (takeOver) requireMayTakeOver(principal);
       let key = application && (await detachKey(stores, await apiKeys.get(id, linearizable(options)), options));
-      if (application ?? takeOver) key = await apiKeys.reassign(id, { createdBy: options.actor?.name ?? '' }, options);
+      if ((application ?? takeOver) && mayTakeOver(principal))
+        key = await apiKeys.reassign(id, { createdBy: options.actor?.name ?? '' }, options);
       if (key === undefined || expiresAt !== undefined || requestsPerMinute !== undefined)
         key = await apiKeys.update(id, { expiresAtMs: expiresAt, requestsPerMinute }, options);
       describeKey(describeChange, key);

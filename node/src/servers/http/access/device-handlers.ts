@@ -22,7 +22,8 @@ export function deviceHandlers(stores: PeopleServices): Handlers<typeof deviceOp
     const user = await requirePerson(stores, id, options);
     // Administrators who sign themselves out keep their keys, which may be their only way back.
     const isForced = user.id !== context.principal?.user?.id;
-    const isTooEarly = isForced && !(await stores.users.suspend(user.id, options));
+    const suspended = isForced ? await stores.users.suspend(user.id, options) : undefined;
+    const isTooEarly = suspended?.invited !== undefined && suspended.suspendedAtMs === undefined;
     await signOutEverywhere(stores, user, options);
     if (options.actor?.isAdmin !== true) return;
     const remaining = await remainingAccess(stores, user, [withdrawals.sessions(user)], options);

@@ -12,7 +12,7 @@ import type { People } from '../../testing/people-fixture.ts';
 import { demotedHolder, keyWithoutHolder, storeRecorded } from '../../testing/recorded-people.ts';
 
 const options = { deadlineMs: Infinity };
-const migrate = async ({ api }: People): Promise<void> => migrateKeys(api, () => options);
+const migrate = async ({ api }: People): Promise<boolean> => migrateKeys(api, () => options);
 
 async function storeKey({ api }: People, creatorId: string, fields: Partial<NewApiKey> = {}) {
   api.shards.nowMs += freshMs;

@@ -10,7 +10,7 @@ import { email, rolesOf, startPeople, statusOf } from '../../testing/people-fixt
 test.for(['demoted', 'disabled', 'deleted'] as const)(
   'one list names the keys and webhooks of a %s administrator, until they are revoked or taken over',
   async (fate) => {
-    const { admin, accept, invite, id } = await startPeople();
+    const { admin, accept, invite, using, id } = await startPeople();
     const ann = await accept(await invite('admin'));
     await admin.inviteUser({ body: { email: 'bob@example.com', role: 'admin' } });
     const keyWith = async (fields: object) => ann.createApiKey({ body: { name: 'key', role: 'admin', ...fields } });
@@ -27,6 +27,13 @@ test.for(['demoted', 'disabled', 'deleted'] as const)(
       const body = fate === 'demoted' ? ({ role: 'editor' } as const) : { disabled: true };
       const { remainingAccess = [] } = await admin.updateUser({ id, body });
       expect(remainingAccess.map((one) => one.id).toSorted()).toEqual(all);
+    }
+    expect((await listed()).toSorted()).toEqual(all);
+    for (const key of [plain, application, held]) {
+      const body = { takeOver: true } as const;
+      expect(await statusOf(using(key).updateApiKey({ id: key.id, body }))).toBe(403);
+      expect(await statusOf(using(key).updateWebhook({ id: webhook.id, body }))).toBe(403);
+      await using(key).updateApiKey({ id: application.id, body: { application: true } });
     }
     expect((await listed()).toSorted()).toEqual(all);
     await admin.revokeApiKey({ id: plain.id });

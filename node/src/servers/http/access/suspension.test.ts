@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Withdrawn access stays withdrawn under other options, and a person outlasts their address and their provider.
 import type { Methods } from '@shortlink/client/api.gen.ts';
-import { describe, expect, test } from 'vitest';
+import { defined } from '@shortlink/common/assert.ts';
+import { describe, expect, test, vi } from 'vitest';
 import { migrateKeys } from '../../../services/people/key-migration.ts';
 import { freshMs } from '../../../services/people/record-cache.ts';
 import type { UserPolicy } from '../../../services/people/user-policy.ts';
@@ -83,7 +84,7 @@ describe('a suspension', () => {
     expect(await rolesOf(after.using(ann))).toEqual(['member']);
   });
 
-  test('is not stored at level 12, and a forced sign-out says so', async () => {
+  test('is not stored at level 12, and the forced sign-out of an invited person says so', async () => {
     const before = await start(noProvider);
     before.api.shards.level = 12;
     const { userId: id } = await before.invite();
@@ -93,6 +94,66 @@ describe('a suspension', () => {
     expect(await api.users.find(id, { deadlineMs: Infinity, consistency: 'linearizable' })).not.toHaveProperty(
       'suspendedAtMs',
     );
+  });
+
+  test.for([noProvider, provider, nextProvider])(
+    'is stored only once every member has the options %o',
+    async (options) => {
+      const usual = { invitations: true };
+      const before = await start(usual);
+      const { shards } = before.api;
+      const map = defined(shards.map(), 'the map');
+      const own = defined(map.nodes[0], 'this node');
+      vi.spyOn(shards, 'map').mockReturnValue({ ...map, nodes: [own, { ...own, id: 'b'.repeat(16) }] });
+      const restartOther = async (otherOptions: Partial<UserPolicy>): Promise<void> => {
+        const response = await shards.admin({ type: 'status' }, { deadlineMs: Infinity });
+        if (response.type === 'status')
+          shards.adminResponse = { ...response, status: { ...response.status, nodeId: 'b'.repeat(16) } };
+        await restart(before, otherOptions);
+        shards.adminResponse = undefined;
+      };
+      await restartOther(usual);
+      const guest = await settle(await before.accept(await before.invite('admin')));
+      const signInAdmin = async (people: People) =>
+        people.singleSignOn({ email: 'dee@example.com', groups: ['admins'] }, 'dee');
+      const dee = await settle(await signInAdmin(before));
+      const rolesAsUsual = async () => {
+        const { using } = await restart(before, usual);
+        return rolesOf(using(guest), using(dee));
+      };
+      const stray = await restart(before, options);
+      if (options === provider) await signInAdmin(stray);
+      expect(await rolesAsUsual()).toEqual(['admin', 'admin']);
+      await restartOther(options);
+      await restart(before, options);
+      expect(await rolesAsUsual()).toEqual(options === provider ? [401, 'admin'] : ['admin', 401]);
+    },
+  );
+
+  test.for([false, true])(
+    'of an invited administrator is stored only if another has signed in: %s',
+    async (hasOther) => {
+      const before = await start(noProvider);
+      const boss = await settle(await before.accept(await before.invite('admin')));
+      const moved = await restart(before, { invitations: false });
+      if (hasOther) await moved.singleSignOn({ email: 'dee@example.com', groups: ['admins'] }, 'dee');
+      expect(await rolesOf((await restart(moved, noProvider)).using(boss))).toEqual([hasOther ? 401 : 'admin']);
+    },
+  );
+
+  test.for(['sign-out', 'group'])('is replaced by the end of the grace period at level 12: %s', async (how) => {
+    const people = await start();
+    const { api, admin, using } = people;
+    api.shards.level = 12;
+    const browser = await people.singleSignOn({ groups: ['admins'] });
+    const ann = await settle(browser);
+    const account = await scim(people, 'POST', 'Users', { userName: email, externalId: 'ann' });
+    const group = await scim(people, 'POST', 'Groups', { displayName: 'admins', members: [{ value: account.id }] });
+    await (how === 'group' ? scim(people, 'DELETE', `Groups/${group.id}`) : admin.revokeUserSessions({ id: ann.id }));
+    expect(await rolesOf(browser, using(ann))).toEqual([401, 401]);
+    expect(api.users.peek(ann.id)?.suspendedAtMs).toBeUndefined();
+    await people.singleSignOn();
+    expect(await rolesOf(browser, using(ann))).toEqual([401, 'member']);
   });
 
   test.for(['invitation', 'provider'])('follows a forced sign-out of a person with an %s', async (way) => {
@@ -185,7 +246,7 @@ describe('a person who leaves a SCIM group is suspended, and the other members a
 describe('after a change of issuer', () => {
   test.for([
     { subject: 'other', afterMs: 0 },
-    { subject: 'ann', afterMs: 100 * dayMs },
+    { subject: 'ann', afterMs: 59 * dayMs },
   ])('a verified account continues its person: %o', async ({ subject, afterMs }) => {
     const before = await start(provider);
     const ann = await settle(await before.singleSignOn());
@@ -203,13 +264,14 @@ describe('after a change of issuer', () => {
     { why: 'the new address is unverified', second: { email_verified: false } },
     { why: 'the new provider does not report verification', second: { email_verified: undefined } },
     { why: 'the keys have long been suspended', afterMs: 61 * dayMs },
+    { why: 'only the subject of a long-suspended person is the same', afterMs: 61 * dayMs, subject: 'ann' },
     { why: 'the person is banned', isBanned: true },
-  ])('a new account gets nothing if $why', async ({ first, second, afterMs, isBanned }) => {
+  ])('a new account gets nothing if $why', async ({ first, second, afterMs, isBanned, subject = 'other' }) => {
     const before = await start(provider);
     const ann = await settle(await before.singleSignOn(first));
     if (isBanned) await before.admin.putBan({ kind: 'owner', value: `user:${ann.id}` });
     const after = await restart(before, nextProvider, afterMs);
-    const browser = await after.singleSignOn(second, 'other');
+    const browser = await after.singleSignOn(second, subject);
     expect(await statusOf(browser.getLink({ code: ann.code }))).toBe(404);
     expect(await rolesOf(after.using(ann))).toEqual([401]);
     expect(await statusOf(browser.createLink({ body: { url } }))).toBe(isBanned ? 403 : 200);
@@ -230,6 +292,39 @@ describe('after a change of issuer', () => {
     expect(await (await after.singleSignOn()).getSession()).toMatchObject({ userId: ann.id });
     expect(await rolesOf(after.using(ann))).toEqual([401]);
   });
+
+  test.for([
+    { by: 'an administrator', level: 13 },
+    { by: 'SCIM', level: 12 },
+  ])('a guest of level $level stays deactivated until $by readmits them', async ({ by, level }) => {
+    const before = await start();
+    before.api.shards.level = level;
+    const { id } = await settle(await before.accept(await before.invite()));
+    const account = await scim(before, 'POST', 'Users', { userName: email, externalId: 'ann', active: false });
+    before.api.shards.level = 13;
+    if (level === 12) await restart(before, {});
+    const after = await restart(before, { ...nextProvider, invitations: true });
+    expect(await after.admin.getUser({ id })).toMatchObject({ disabled: true });
+    await expect(after.admin.createInvitation({ id, body: {} })).rejects.toThrow('enable them');
+    await expect(after.singleSignOn()).rejects.toThrow('disabled');
+    const activation = { Operations: [{ op: 'replace', value: { active: true } }] };
+    if (by === 'SCIM') await scim(after, 'PATCH', `Users/${account.id}`, activation);
+    else await after.admin.updateUser({ id, body: { disabled: false } });
+    expect(await (await after.singleSignOn({}, 'other')).getSession()).toMatchObject({ userId: id });
+  });
+});
+
+test.for([12, 13])('a move to the provider that lies a year back counts from then, at level %i', async (level) => {
+  const before = await start(noProvider);
+  before.api.shards.level = 12;
+  const ann = await settle(await before.accept(await before.invite()));
+  await (await restart(before, provider)).singleSignOn({ email: 'dee@example.com', groups: ['admins'] }, 'dee');
+  before.api.shards.level = level;
+  let after = await restart(before, provider, 365 * dayMs);
+  // The time of the move is recorded for one issuer, so the suspension itself must have it.
+  if (level === 13) after = await restart(after, nextProvider);
+  expect(await (await after.singleSignOn({ groups: ['admins'] })).getSession()).not.toMatchObject({ userId: ann.id });
+  expect(await rolesOf(after.using(ann))).toEqual([401]);
 });
 
 test.for([29, 31])('a first sign-in after %i days of suspension', async (days) => {

@@ -56,7 +56,7 @@ export async function userJson(
     groups: user.groups,
     role: users.roleOf(user),
     disabled: user.disabled || user.isDeactivated,
-    deactivated: (user.isDeactivated && !users.isProviderGone(user)) || undefined,
+    deactivated: (user.isDeactivated && !users.hasFormerAccount(user)) || undefined,
     createdAt: formatTimestamp(user.createdAtMs),
     lastSignInAt: formatTimestamp(user.lastSignInAtMs || user.createdAtMs),
     invited: user.invited && true,

@@ -7,6 +7,7 @@ import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
 import { isSuccess } from '../../../services/admin/webhooks/webhook-records.ts';
 import type { Attempt } from '../../../services/admin/webhooks/webhook-records.ts';
 import type { Webhooks, WebhookStatus } from '../../../services/admin/webhooks/webhooks.ts';
+import { requireMayTakeOver } from '../../auth/authorization.ts';
 import type { Handlers } from '../request/handler.ts';
 
 export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOperations> {
@@ -21,8 +22,9 @@ export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOper
       enabled: webhooks.isEnabled,
     }),
     getWebhook: async ({ id }, { options }) => webhookJson(await webhooks.get(id, options)),
-    updateWebhook: async ({ id, body }, { options, describeChange }) => {
+    updateWebhook: async ({ id, body }, { options, principal, describeChange }) => {
       describeChange(webhookTarget(id), { action: actionOf(body.paused), takenOver: body.takeOver });
+      if (body.takeOver) requireMayTakeOver(principal);
       const updated = await webhooks.update(id, body, options);
       describeChange(webhookTarget(id), webhookDetails(updated));
       return webhookJson(updated);
