@@ -3690,6 +3690,8 @@ export interface RowSource {
   readonly isRepeat?: boolean;
   /** Other owners with which an earlier import may have derived the code. */
   readonly formerCreatorIds?: ReadonlyArray<string>;
+  /** Other tags with which an earlier import may have derived the code. */
+  readonly formerTags?: ReadonlyArray<string>;
   /** An update removes these fields if the row omits them. It keeps other omitted fields. */
   readonly emptyFields?: ReadonlyArray<"title" | "tags" | "notes" | "externalId" | "cardTitle" | "cardDescription" | "cardImageUrl" | "validFrom" | "expiredUrl" | "urlTemplate" | "maxVisits" | "forwardQuery" | "forwardPath" | "confirmVisit" | "reportClicks" | "rules" | "redirectStatus" | "expiresAt" | "disabled">;
   /** An update ignores clicks and usedVisits. Set it for rows that were exported from this cluster. */

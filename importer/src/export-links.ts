@@ -37,10 +37,11 @@ interface Writer {
   line(link: ExportedLink, base: string | undefined): string | undefined;
 }
 
-/** A single tag with another separator in it needs a comma, or an import would split it. */
+/** A final comma stops an import from splitting a single tag at another separator, or reading brackets as a list. */
 function tagsCell(tags: readonly string[] = []): string {
   const cell = tags.join(', ');
-  return !cell.includes(',') && /[|;]/.test(cell) ? `${cell},` : cell;
+  const isAmbiguous = (!cell.includes(',') && /[|;]/.test(cell)) || /^[[{].*[\]}]$/s.test(cell);
+  return isAmbiguous ? `${cell},` : cell;
 }
 
 type Cell = string | number | boolean | undefined;

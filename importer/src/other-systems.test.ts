@@ -20,6 +20,20 @@ test.each<[string, string[]]>([
 });
 
 test.each([
+  ['```json', 'a Markdown fence'],
+  ['// Links', 'a comment'],
+  ['# Links', 'a comment'],
+  ['/* Links */', 'a comment'],
+])('names the line %s before a JSON document', async (line, cause) => {
+  for (const name of ['links', 'links.json'])
+    await expect(read(`${line}\n[\n{"url": "${url}"}\n]\n`, { name })).rejects.toThrow(`begins with ${cause}`);
+});
+
+test('reads JSON lines after a comment', async () => {
+  expect(await read(`# Links\n${lines({ url }, { url })}`)).toContainEqual({ url });
+});
+
+test.each([
   `external_id,url\n5.50123E+12,${url}`,
   `external_id;url\n5,50123E+12;${url}`,
   `code,url\n5.50123E+12,${url}`,

@@ -61,6 +61,10 @@ const rowSource = z
     formerCreatorIds: boundedArray(creatorId, 2)
       .optional()
       .describe('Other owners with which an earlier import may have derived the code.'),
+    formerTags: z
+      .array(z.string())
+      .optional()
+      .describe('Other tags with which an earlier import may have derived the code.'),
     emptyFields: boundedArray(
       z.enum([...publicAttributeNames, ...settableOptionNames, 'expiresAt', 'disabled']).exclude(['password']),
       32,

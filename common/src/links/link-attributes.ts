@@ -11,6 +11,7 @@ import type {
   StoredSpec,
   TextOptionSpec,
 } from './attribute-specs.ts';
+import { originMaxBytes } from './link-origin.ts';
 import { normalizeRule, rulesBytes, rulesProblem } from './redirect-rules.ts';
 import type { RedirectRule } from './redirect-rules.ts';
 
@@ -232,7 +233,7 @@ export const optionAttributes = {
 export const linkAttributes = {
   ...publicAttributes,
   /** See `link-origin.ts`. */
-  origin: { tag: 4, kind: 'line', maxBytes: 40, roles: bookkeeping },
+  origin: { tag: 4, kind: 'line', maxBytes: originMaxBytes, roles: bookkeeping },
   /** See `import-mark.ts`. */
   importMark: { tag: 19, kind: 'number', max: 3, roles: bookkeeping },
   /** The revision at which the link's clicks were last reset. See `reset-clicks.ts`. */

@@ -4,7 +4,12 @@
 // increase monotonically.
 //
 // Visits that are imported later replace their part of the total. The attribute then holds the rest, and also the number
-// of those clicks, so that an update with a new total can subtract them.
+// of those clicks, so that an update with a new total can subtract them. Such an update also records its time, because
+// its total includes the visits until then.
+
+export const originMaxBytes = 40;
+/** From this level, `origin` records the dated clicks and the time of the total. */
+export const datedClicksLevel = 13;
 
 export interface LinkOrigin {
   readonly createdAtMs?: number | undefined;
@@ -25,13 +30,19 @@ export function encodeOrigin({ createdAtMs, updatedAtMs, clicks = 0 }: LinkOrigi
 
 interface OriginChanges extends Omit<LinkOrigin, 'updatedAtMs'> {
   readonly dated?: number;
+  readonly totalAtMs?: number;
 }
 
 /** Returns the attribute for a new version of a link, which has its own modification time. */
 export function changedOrigin(link: StoredLink, changes: OriginChanges): string | undefined {
   const { createdAtMs = originalCreationMs(link), clicks = importedClicks(link), dated = datedClicks(link) } = changes;
   const original = createdAtMs === link.createdAtMs ? undefined : createdAtMs;
-  return dated === 0 ? encodeOrigin({ createdAtMs: original, clicks }) : `${original ?? ''},${clicks},,${dated}`;
+  const ageMs = Math.floor(Math.max(0, (changes.totalAtMs ?? totalTimeMs(link)) - link.createdAtMs));
+  const counts = `${original ?? ''},${clicks},,${dated}`;
+  const timed = `${counts},${ageMs.toString(36)}`;
+  // Only counts of tens of millions can leave no room for the time.
+  if (ageMs > 0 && timed.length <= originMaxBytes) return timed;
+  return dated === 0 ? encodeOrigin({ createdAtMs: original, clicks }) : counts;
 }
 
 /** Returns the creation time that clients see. */
@@ -58,6 +69,11 @@ export function importedClicks(link: Pick<StoredLink, 'origin' | 'resetRevision'
 /** Returns the clicks that were imported as visits, and that any total from the old system includes. */
 export function datedClicks(link: Pick<StoredLink, 'origin'>): number {
   return Number(originField(link, 3) ?? 0);
+}
+
+/** Returns when the total was imported, which is the time before which it includes visits. */
+export function totalTimeMs(link: StoredLink): number {
+  return link.createdAtMs + Number.parseInt(originField(link, 4) ?? '0', 36);
 }
 
 /** Returns one of the comma-separated fields. `split` is several times slower, and bulk work reads them for each link. */

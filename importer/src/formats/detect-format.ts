@@ -28,9 +28,20 @@ export function formatOf(given: ReadOptions['format'], name: string, head: reado
     .filter((text) => text !== '' && !text.startsWith('#'));
   const [first = ''] = lines;
   const known = fileFormats.find((format) => format === given) ?? (/\.ya?ml$/i.test(name) ? 'yaml' : undefined);
-  if (known === 'ndjson' || known === 'json' || (known === undefined && isJson(first, name)))
-    return hasJsonLines(head) ? 'ndjson' : 'json';
+  const isKnownJson = known === 'ndjson' || known === 'json' || (known === undefined && isJson(first, name));
+  if (isKnownJson && hasJsonLines(head)) return 'ndjson';
+  if (isKnownJson || known === undefined) rejectWrappedJson(head);
+  if (isKnownJson) return 'json';
   return known === undefined || known === 'xlsx' ? guessedFormat(name, first, lines) : known;
+}
+
+/** @throws ImportError */
+function rejectWrappedJson(head: readonly Line[]): void {
+  const lines = head.map(({ text, start = '' }) => (text ?? start).trim().slice(0, 2000)).filter((text) => text !== '');
+  const at = lines.findIndex((line) => !/^(?:```|~~~|#|\/\/|\/\*.*\*\/$)/.test(line));
+  if (at < 1 || !isJson(lines[at] ?? '', '')) return;
+  const cause = /^[`~]/.test(lines[0] ?? '') ? 'a Markdown fence' : 'a comment';
+  throw new ImportError(`the file begins with ${cause}, which JSON does not allow; remove the lines around the JSON`);
 }
 
 function guessedFormat(name: string, first: string, lines: readonly string[]): TextFormat {

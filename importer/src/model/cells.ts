@@ -103,16 +103,26 @@ export function countOf(cell: string): number | undefined {
   return Number.isSafeInteger(count) ? count : undefined;
 }
 
-export function tagsOf(text: string | undefined): string[] | undefined {
-  if (text === undefined) return undefined;
+export function tagsOf(text: string): string[] {
+  const items = jsonListOf(text) === undefined ? bracketedItems(text) : undefined;
+  return items === undefined ? literalTagsOf(text) : trimmedTags(items);
+}
+
+/**
+ * Like `tagsOf`, but brackets and braces are part of a tag, except in a list of JSON or Python. Stored links have codes
+ * that were derived from this reading, so it must not change.
+ */
+export function literalTagsOf(text: string): string[] {
   const items = jsonListOf(text)?.flatMap((item) => {
     const name = typeof item === 'object' && item !== null && 'name' in item ? item.name : item;
     return typeof name === 'string' || typeof name === 'number' ? [String(name)] : [];
   });
-  const tags = (items ?? bracketedItems(text) ?? text.split(text.includes(',') ? ',' : /[|;]/)).map((tag) =>
-    tag.trim(),
-  );
-  return tags.filter((tag) => tag !== '');
+  const list = /^\['.*'\]$/s.test(text) ? text.slice(2, -2).replaceAll(/',\s*'/g, ',') : text;
+  return trimmedTags(items ?? list.split(list.includes(',') ? ',' : /[|;]/));
+}
+
+function trimmedTags(tags: readonly string[]): string[] {
+  return tags.map((tag) => tag.trim()).filter((tag) => tag !== '');
 }
 
 const listItem = / ?(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^,[\]{}]*)) ?(?:,|$)/gsy;

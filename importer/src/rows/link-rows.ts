@@ -18,7 +18,7 @@ import type { LinkState } from '../fields/link-state.ts';
 import { keptStatus } from '../fields/source-status.ts';
 import type { StatusPolicy } from '../fields/source-status.ts';
 import type { TimeZone } from '../fields/time-zone.ts';
-import { countOf, isNull, isOff, isSet, jsonListOf, startsWithHost, tagsOf } from '../model/cells.ts';
+import { countOf, isNull, isOff, isSet, jsonListOf, literalTagsOf, startsWithHost, tagsOf } from '../model/cells.ts';
 import { advised, withoutField } from '../model/messages.ts';
 import type { Message, Problem } from '../model/messages.ts';
 import { excerpt, isObject } from '../model/source.ts';
@@ -47,6 +47,8 @@ export type LinkRow =
       readonly isFromProduct?: boolean | undefined;
       /** Other creator IDs that an earlier import may have chosen for the owner in the file. */
       readonly formerCreatorIds?: readonly string[];
+      /** The tags as an earlier import may have read them. */
+      readonly formerTags?: readonly string[] | undefined;
       /** Set if a reference to another link became an alias. This row replaces it if the cluster rejects the alias. */
       readonly copy?: LinkRow;
       readonly fallback?: SourceRow['fallback'];
@@ -137,6 +139,7 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       isRequestPath: path.startsWith('/') && pathCode(path) === code,
       warnings,
       guesses: row.guesses,
+      formerTags: formerTagsOf(fields.tags, link.tags),
       raw: row.raw,
       // Each line of JSON has its own columns. The rules of a web server are exact too, but have none.
       isOwnExport: context.isOwnExport === true || (isExact && row.raw !== undefined) || 'removalReason' in fields,
@@ -144,6 +147,12 @@ export function linksOf(row: SourceRow, context: RowContext): readonly LinkRow[]
       link: own,
     };
   });
+}
+
+function formerTagsOf(cell: string | undefined, tags: ImportedLink['tags']): readonly string[] | undefined {
+  if (cell === undefined || tags === undefined || !/^\s*[[{]/.test(cell)) return undefined;
+  const former = literalTagsOf(cell);
+  return JSON.stringify(former) === JSON.stringify(tags) ? undefined : former;
 }
 
 function invalidRow(line: number, message: Message, fields: Fields): LinkRow {
@@ -275,6 +284,8 @@ function linkOf(fields: Fields, reading: Reading): LinkFields {
     history: listIn(fields.history, reading.warn, 'the field history was ignored: it is not a JSON array'),
   };
   addDescriptions(link, fields);
+  // This product's export writes its tags as they are.
+  if (reading.isExact && fields.tags !== undefined) link.tags = literalTagsOf(fields.tags);
   for (const name of booleanOptionNames) if (isSet(fields[name])) link[name] = true;
   // A visit limit would otherwise turn the confirmation on.
   if (maxVisits !== undefined && fields.confirmVisit !== undefined) link.confirmVisit ??= false;

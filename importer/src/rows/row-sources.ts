@@ -34,12 +34,12 @@ export class RowSources {
 
   /** Receives the rows in the order in which they are sent. @throws ImportError */
   add(given: LinkRow): LinkRow {
-    const row = withSourceConfirmation(given);
-    // An alias can be sent twice, and does not repeat itself.
-    if (row.link === undefined || row.link.source !== undefined) return row;
-    const { link, raw, formerCreatorIds } = row;
     const { onConflict } = this.#options;
     const isUpdate = onConflict === 'update';
+    const row = withSourceConfirmation(given, isUpdate);
+    // An alias can be sent twice, and does not repeat itself.
+    if (row.link === undefined || row.link.source !== undefined) return row;
+    const { link, raw, formerCreatorIds, formerTags } = row;
     if (link.code !== undefined && !isUpdate && onConflict !== 'rename') return row;
     const key = link.code === undefined && isExclusive(link) && raw !== undefined ? keyOf(raw) : undefined;
     const emptyFields = isUpdate ? this.#emptyFields(row) : [];
@@ -48,6 +48,7 @@ export class RowSources {
       ...(this.#isRepeat(link, key) && { isRepeat: true }),
       ...this.#sharing(link, raw, key),
       ...(formerCreatorIds && { formerCreatorIds }),
+      ...(formerTags && (link.code === undefined || onConflict === 'rename') && { formerTags: [...formerTags] }),
       ...(emptyFields.length > 0 && { emptyFields }),
       ...(isUpdate && this.#identity(row)),
     };
@@ -112,9 +113,12 @@ export class RowSources {
   }
 }
 
-/** A shortener's limited link stays without a confirmation. The cluster recognizes one that has a creation time itself. */
-function withSourceConfirmation(row: LinkRow): LinkRow {
-  if (row.link === undefined) return row;
+/**
+ * A shortener's limited link stays without a confirmation. The cluster itself recognizes one that has a creation time,
+ * and an export in an update.
+ */
+function withSourceConfirmation(row: LinkRow, isUpdate: boolean): LinkRow {
+  if (row.link === undefined || (isUpdate && row.isOwnExport === true)) return row;
   const { code, maxVisits, createdAt, confirmVisit = false } = row.link;
   if (maxVisits === undefined || code === undefined || createdAt !== undefined) return row;
   const isFromShortener = row.isFromProduct === true || row.isOwnExport === true;

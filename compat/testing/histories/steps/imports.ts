@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@shortlink/common/assert.ts';
-import { joinCode } from '@shortlink/common/links/domains.ts';
+import { joinCode, splitCode } from '@shortlink/common/links/domains.ts';
 import { cellsOf } from '@shortlink/importer/formats/csv.ts';
 import { root } from '../connection.ts';
 import { print } from '../model/check-links.ts';
@@ -118,7 +118,8 @@ async function importForPerson(turn: Turn): Promise<void> {
 async function catchUp(turn: Turn): Promise<void> {
   const link = turn.link(({ isDeleted }) => !isDeleted);
   const { code, creatorId, externalId } = link.fields;
-  const name = turn.option<object>('by', { code: { code }, id: externalId === undefined ? undefined : { externalId } });
+  const id = externalId === undefined ? undefined : { externalId, domain: splitCode(code).domain };
+  const name = turn.option<object>('by', { code: { code }, id });
   const change = turn.choose('change', ['delete', 'expire', 'recreate']);
   const overwrites = turn.flag('overwrite');
   const live = { ...name, creatorId, url: chooseDestination(turn, code) };

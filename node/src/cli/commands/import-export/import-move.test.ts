@@ -64,6 +64,17 @@ describe('a deleted row', () => {
     expect((await request('GET', '/api/v1/links/a')).body).toMatchObject({ url });
   });
 
+  test('does not delete the link of another owner', async () => {
+    const { report, request, get } = await start(adminToken);
+    for (const team of ['ann', 'bob']) await request('PUT', `/api/v1/teams/${team}`, { token: adminToken, body: {} });
+    await report(file(live('a')), '--owner=ann');
+    const of = (owner: string) => `${header},owner\n${deleted('a')},${owner}\n`;
+    expect(await report(of('bob'), update, '--overwrite-edits')).toMatchObject({ conflict: 1 });
+    expect(await report(file(deleted('a')), update, '--owner=bob')).toMatchObject({ conflict: 1 });
+    expect((await get('a')).status).toBe(200);
+    expect(await report(of('ann'), update)).toMatchObject({ deleted: 1 });
+  });
+
   test('deletes the link of a code that the old system has used and deleted twice', async () => {
     const { report } = await start();
     const rows = (last: string) => `${header},created\n${deleted('a')},2019-01-01\n${last},2020-04-01\n`;
@@ -142,6 +153,53 @@ test('an external ID names a row as a code does', async () => {
   expect(await report(rows('later'), update, '--overwrite-edits')).toMatchObject({ restored: 1 });
 });
 
+test('an external ID does not name a link on another domain', async () => {
+  const { report, exported, cli, get } = await start(adminToken);
+  for (const host of ['a.example', 'b.example']) await cli('domain', 'add', host);
+  const row = (path: string, deletedAt = '') => `external_id,url,deleted_at\n7,${url}${path},${deletedAt}\n`;
+  await report(row('a'), '--domain=a.example');
+  const { code } = JSON.parse(await exported('ndjson')) as { code: string };
+  for (const flags of [['--domain=b.example'], ['--domain=default'], []])
+    for (const text of [row('b'), row('b', '2020-03-01')])
+      expect(await report(text, update, '--overwrite-edits', ...flags)).toMatchObject({ conflict: 1 });
+  expect((await get(code)).body).toMatchObject({ url: `${url}a` });
+  expect(await report(row('a', '2020-03-01'), update, '--domain=a.example')).toMatchObject({ deleted: 1 });
+  expect(await report(row('b'), update, '--domain=b.example')).toMatchObject({ created: 1 });
+  expect((await get(code)).status).toBe(410);
+});
+
+describe('tags in brackets', () => {
+  test.each([
+    ['{promo,q3}', ['{promo', 'q3}'], {}, []],
+    ['{promo,q3}', ['{promo', 'q3}'], {}, ['--reuse']],
+    ['{Promo,q3}', ['{Promo', 'q3}'], { maxVisits: 1 }, []],
+    ['{}', ['{}'], {}, []],
+  ])('find the link that has the parts of %s as its tags: %j %j %j', async (cell, tags, limit, flags) => {
+    const { report, request } = await start();
+    const body = { links: [{ url, tags, ...limit }], reuse: flags.length > 0 };
+    await request('POST', '/api/v1/links:import', { body });
+    const text = `url,tags,max_visits\n${url},"${cell}",${Object.values(limit).join('')}\n`;
+    expect(await report(text, ...flags)).toMatchObject({ created: 0, invalid: 0 });
+    expect(await report(text, update, ...flags)).toMatchObject({ updated: 1 });
+    expect(await report(text, ...flags)).toMatchObject({ exists: 1 });
+  });
+
+  test.each([[['[draft]']], [['{x}']], [['[1]']], [['[a', 'b]']]])('survive a CSV export: %j', async (tags) => {
+    const [source, target] = [await start(), await start()];
+    await source.request('POST', '/api/v1/links', { body: { code: 'a', url, tags } });
+    const text = await source.exported('csv');
+    await target.report(text);
+    expect((await target.get('a')).body).toMatchObject({ tags });
+    expect(await source.report(text, update)).toMatchObject({ exists: 1 });
+  });
+
+  test('are no list in an export, even without a final comma', async () => {
+    const { request, exported, report } = await start();
+    await request('POST', '/api/v1/links', { body: { code: 'a', url, tags: ['[draft]'] } });
+    expect(await report((await exported('csv')).replace('"[draft],"', '[draft]'), update)).toMatchObject({ exists: 1 });
+  });
+});
+
 test('a destination that cannot exist is invalid', async () => {
   const { report } = await start();
   const cells = ['http://https://example.com/a', 'https://example,com/b', `${url}a ${url}b`, `${url}a;${url}b`];
@@ -193,6 +251,26 @@ describe('imported visits', () => {
     const { updatedAt } = (await get('a')).body as { updatedAt: string };
     await send([{ code: 'a', at: updatedAt, count: 2 }], 'later');
     expect(await clicksOf('a')).toMatchObject({ total: 32, importedClicks: 30 });
+  });
+
+  test('replace only what the latest total includes, whatever has changed since', async () => {
+    const { send, clicksOf, totals, request, shards } = await withTotals();
+    const visitNow = () => {
+      shards.nowMs += 2000;
+      return [{ code: 'a', at: new Date(shards.nowMs - 1000).toISOString(), count: 2 }];
+    };
+    const edit = async (title: string) => request('PATCH', '/api/v1/links/a', { token: adminToken, body: { title } });
+    const early = visitNow();
+    await edit('First');
+    await send(early, 'after the import');
+    expect(await clicksOf('a')).toMatchObject({ total: 32, importedClicks: 30 });
+    const included = visitNow();
+    expect(await totals(40, update, '--columns=clicks=clicks')).toMatchObject({ updated: 1 });
+    const late = visitNow();
+    await edit('Second');
+    for (const key of ['first', 'second']) await send(included, key);
+    await send(late, 'after the update');
+    expect(await clicksOf('a')).toMatchObject({ importedClicks: 36 });
   });
 
   test('are no edit, and neither a later total nor an undo counts them again', async () => {

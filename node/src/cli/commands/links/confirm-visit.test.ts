@@ -116,6 +116,36 @@ test.each(['csv', 'ndjson'])('a %s export keeps the confirmation on or off', asy
   expect(await source.report(file, update)).toMatchObject({ exists: 2 });
 });
 
+test.each([
+  [undefined, [true, false, true]],
+  [true, [true, true, true]],
+  [false, [false, false, false]],
+])('an edited export changes the limit as an update does, after the choice %s', async (confirmVisit, expected) => {
+  const { post, exported, report, confirms, shards } = await start();
+  await post('links', { url, code: 'a', confirmVisit });
+  const edited = async (column: string, cell: string) => {
+    shards.nowMs += 1234;
+    const [headings = [], cells = []] = (await exported('csv')).split(/\r?\n/).map((line) => line.split(','));
+    return `${headings.join(',')}\n${cells.with(headings.indexOf(column), cell).join(',')}\n`;
+  };
+  for (const [i, limit] of ['1', '', '2'].entries()) {
+    const file = await edited('max_visits', limit);
+    expect(await report(file, update)).toMatchObject({ updated: 1 });
+    if (limit !== '') expect(await report(file, update, '--overwrite-edits')).toMatchObject({ exists: 1 });
+    expect(await confirms('a')).toEqual([expected[i]]);
+  }
+  await report(await edited('confirm_visit', ''), update);
+  expect(await confirms('a')).toEqual([false]);
+});
+
+test("a limit from another shortener's update brings no confirmation", async () => {
+  const { report, confirms } = await start();
+  const file = (limit: string) => `code,url,max_visits,created_at\na,${url},${limit},2020-01-02\n`;
+  await report(file(''));
+  expect(await report(file('1'), update)).toMatchObject({ updated: 1 });
+  expect(await confirms('a')).toEqual([false]);
+});
+
 test('the default is not part of the fingerprint, so a retry finds a link that was created without it', async () => {
   const { post } = await start();
   const key = { 'idempotency-key': 'message-1' };

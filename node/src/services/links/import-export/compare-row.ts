@@ -106,7 +106,7 @@ function asExpiring(row: Candidate, { link, removal }: KnownLink, timeMs: number
 
 function planDeletion(row: Candidate, link: Link, options: ImportOptions, obstacle: string | undefined): Plan {
   const { code } = link;
-  const objection = otherLinkReason(row, link, keepsEdits(options)) ?? obstacle;
+  const objection = otherLinkReason(row, link, keepsEdits(options)) ?? otherOwnerReason(row, link, options) ?? obstacle;
   if (objection !== undefined) return { status: 'conflict', code, message: `the row is deleted, but ${objection}` };
   const deletion: Plan = {
     status: 'deleted',
@@ -125,6 +125,14 @@ function planDeletion(row: Candidate, link: Link, options: ImportOptions, obstac
     differences: ['deleted'],
     message: `${edit.message}, so it is not deleted`,
   };
+}
+
+/** A deleted row has no destination, so its owner may be the only sign that it describes another link. */
+function otherOwnerReason({ given }: Candidate, link: Link, options: ImportOptions): string | undefined {
+  const owner = given.creatorId ?? options.defaultCreatorId;
+  if (owner === undefined || [owner, ...(given.source?.formerCreatorIds ?? [])].includes(link.creatorId))
+    return undefined;
+  return `its owner is ${owner}, and the link belongs to ${link.creatorId}`;
 }
 
 /** Plans an update of a link that was created, changed or deleted here. */
@@ -260,7 +268,7 @@ function updatedLink(row: LiveRow, link: Link, creatorId: string): Link {
   const togglesLimit = states('maxVisits') && (described.maxVisits === undefined) !== (link.maxVisits === undefined);
   const takesConfirmation =
     states('confirmVisit') && !confirmsByDefault(row)
-      ? togglesLimit || described.confirmVisit !== link.confirmVisit
+      ? (togglesLimit && given.confirmVisit === false) || described.confirmVisit !== link.confirmVisit
       : togglesLimit && followsLimit(link);
   const { confirmVisit, confirmChoice } = takesConfirmation ? row.link : link;
   return {

@@ -207,6 +207,17 @@ test.each([
   expect(await one({ url }, reusing)).toMatchObject({ status: 'exists', code: 'b' });
 });
 
+test.each(['derived', 'chosen'])('reuse passes over a link with a %s code that lacks a tag', async (kind) => {
+  const first = await codeOf({ url, tags: ['a'], code: kind === 'chosen' ? 'a' : undefined }, { reuse: true });
+  await links.update(first, { title: 'Edited' }, options);
+  const row = { url, tags: ['b'] };
+  const { status, code } = await one(row, { reuse: true });
+  expect(status).toBe('created');
+  expect(await one(row, { reuse: true })).toMatchObject({ status: 'exists', code });
+  await links.update(first, { tags: [], disabled: true }, options);
+  expect(await codeOf({ url, tags: ['a'] }, { reuse: true })).toBe(first);
+});
+
 test('with reuse, placements keep their links when rows are inserted and reordered', async () => {
   const rows = (...titles: string[]) => titles.map((title) => ({ url, title }));
   const [a, b] = await all(rows('A', 'B'), { reuse: true });

@@ -55,6 +55,7 @@ interface RowSource {
   readonly key?: string | undefined;
   readonly isRepeat?: boolean | undefined;
   readonly formerCreatorIds?: readonly string[] | undefined;
+  readonly formerTags?: readonly string[] | undefined;
   readonly emptyFields?: readonly string[] | undefined;
   readonly keepsCounts?: boolean | undefined;
   readonly isExport?: boolean | undefined;
@@ -132,7 +133,7 @@ export function existedBefore({ code, createdAtMs }: ImportedLink): boolean {
 
 function currentLinkOf(context: CreateContext, row: WholeRow): Link {
   const link = withBlock(linkOf(context, row, row), row.blocked === true);
-  if (existedBefore(row) && row.confirmVisit === undefined) return link;
+  if ((existedBefore(row) || row.source?.isExport === true) && row.confirmVisit === undefined) return link;
   const implied = confirmationOfNew(row, levelOf(currentMap(context.shards)));
   return implied === undefined ? link : { ...link, ...implied };
 }

@@ -55,11 +55,11 @@ export function isEditedExport({ given }: LiveRow, link: Link): boolean {
 }
 
 /** A later version than the link's comes from another cluster. */
-function isLocalExport({ source, updatedAtMs = 0, removedAtMs = 0 }: ImportedLink, link: Link): boolean {
+export function isLocalExport({ source, updatedAtMs = 0, removedAtMs = 0 }: ImportedLink, link: Link): boolean {
   return source?.isExport === true && Math.max(updatedAtMs, removedAtMs) <= originalUpdateMs(link);
 }
 
-function isCurrentVersion(given: ImportedLink, link: Link): boolean {
+export function isCurrentVersion(given: ImportedLink, link: Link): boolean {
   const { updatedAtMs, source } = given;
   const wasEdited = wasImported(link) ? link.importMark === importMarks.edited : link.revision !== link.createRevision;
   // While the clock is behind a link's creation time, all of its versions have that time.

@@ -13,7 +13,7 @@ import { derivedCodesMax } from '../reuse/link-finder.ts';
 import { derivedCode, exclusiveOption } from '../reuse/link-identity.ts';
 import type { WantedLink } from '../reuse/link-identity.ts';
 import type { CreateContext } from '../write/new-links.ts';
-import { truncated } from './fit-descriptions.ts';
+import { fitDescriptions, truncated } from './fit-descriptions.ts';
 import type { ImportOptions, LiveRow } from './import-plan.ts';
 import { lacksHash } from './imported-link.ts';
 
@@ -40,6 +40,14 @@ export function ownersOf({ link, given }: LiveRow, { actor, ifCreator }: ImportO
   // A confined caller must not probe the codes of other owners.
   const former = ifCreator === undefined ? (given.source?.formerCreatorIds ?? []) : [];
   return [...new Set([given.creatorId ?? actor?.creatorId ?? anonymousCreatorId, link.creatorId, ...former])];
+}
+
+/** Returns the row, and then the row with the tags from which an earlier import may have derived its code. */
+export function formsOf(row: LiveRow): readonly LiveRow[] {
+  const formerTags = row.given.source?.formerTags;
+  if (formerTags === undefined) return [row];
+  const tags = fitDescriptions({ tags: formerTags }, []).tags ?? [];
+  return [row, { ...row, link: { ...row.link, tags: tags.length === 0 ? undefined : tags } }];
 }
 
 export function wantedOf({ code, domain, link }: LiveRow): WantedLink {

@@ -5,21 +5,25 @@
 // of an earlier import is always before the first unused code. It still belongs to the row after it was edited,
 // restricted or removed; otherwise, a repeated import would publish a copy without those changes.
 import { defined } from '@shortlink/common/assert.ts';
+import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import { importMarks } from '@shortlink/common/links/import-mark.ts';
 import { publicAttributeNames } from '@shortlink/common/links/link-attributes.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { Alphabet } from '../../../core/links/codes/code-space.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { Holder } from '../../shared/code-holders.ts';
+import { currentMap } from '../../shared/find-shard.ts';
 import { alphabetsOf } from '../fields/code-alphabets.ts';
-import { exclusiveOption, hasWantedPlace } from '../reuse/link-identity.ts';
+import { exclusiveOption, hasWantedPlace, unmetFields } from '../reuse/link-identity.ts';
 import { stepsOf } from '../reuse/offensive-steps.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { differencesOf, isForeign, planExisting, restrictions } from './compare-row.ts';
 import type { UsedCode } from './compare-row.ts';
+import { withFollowingConfirmation } from './following-confirmation.ts';
 import { isLive, withNotes } from './import-plan.ts';
 import type { ImportOptions, LiveRow, Plan } from './import-plan.ts';
 import type { Candidate } from './imported-link.ts';
-import { contentCodes, isExclusive, ownersOf, reuseCodes, wantedOf } from './row-codes.ts';
+import { contentCodes, formsOf, isExclusive, ownersOf, reuseCodes, wantedOf } from './row-codes.ts';
 
 export interface Knowledge {
   /** The codes that were read. The value is undefined if the code is unused. */
@@ -72,9 +76,13 @@ export class RowPlanner {
     }
     const identified = this.#known.identified.get(row);
     const holder = identified === undefined ? undefined : this.#at(identified);
-    // A renamed row passes over a link in the trash, whether that has its code or its external ID.
-    if (holder !== undefined && (row.code === undefined || holder.removal !== 'deleted'))
-      return this.#existing(row, holder);
+    if (holder !== undefined) {
+      const { code, removal } = holder;
+      const isElsewhere = splitCode(code).domain !== row.domain;
+      if (isElsewhere && removal !== 'deleted' && !isForeign(holder, this.#options)) return domainConflict(row, code);
+      // A link in the trash does not hold its external ID against a renamed row, or a row on another domain.
+      if (removal !== 'deleted' || (row.code === undefined && !isElsewhere)) return this.#existing(row, holder);
+    }
     if (isLive(row)) return this.#planDerived(row);
     const state = row.removal?.reason === 'deleted' ? 'is deleted' : 'has expired';
     return { status: 'skipped', message: `the link ${state}, and has no code` };
@@ -127,9 +135,9 @@ export class RowPlanner {
   /** New links use the first sequence. */
   #contentSequences(row: LiveRow): readonly Probed[] {
     const probe = (key?: Uint8Array): readonly Probed[] =>
-      ownersOf(row, this.#options).map((owner) => {
+      this.#identitiesOf(row).map(({ form, owner }) => {
         const codesIn = (alphabet: Alphabet): Iterable<string> =>
-          contentCodes(this.#context, row, owner, { key, alphabet });
+          contentCodes(this.#context, form, owner, { key, alphabet });
         // Such a row's unkeyed codes are only looked up, and they exist only in the full alphabet.
         return isExclusive(row) && key === undefined ? this.#probe(codesIn('full')) : this.#probeAlphabets(codesIn);
       });
@@ -141,6 +149,11 @@ export class RowPlanner {
     // Rows that differ only in `source.key` have the same unkeyed codes. Such a link stays with the first of them.
     const unkeyed = row.code === undefined && row.given.source?.isRepeat === true ? [] : probe();
     return key === undefined ? unkeyed : [...probe(key), ...unkeyed];
+  }
+
+  /** Returns every form and owner from which an import may have derived the row's code. New links use the first. */
+  #identitiesOf(row: LiveRow): readonly { readonly form: LiveRow; readonly owner: string }[] {
+    return formsOf(row).flatMap((form) => ownersOf(row, this.#options).map((owner) => ({ form, owner })));
   }
 
   /** Only a link that was never changed can be recognized as a collision. */
@@ -158,18 +171,25 @@ export class RowPlanner {
   /** Returns the links that `reuse` adds, and the code that a create with `reuse` would take, unless another row has it. */
   #reusable(row: LiveRow, hasOwnLink: boolean): Probed {
     const key = defined(this.#known.key, 'key of derived codes');
-    const probe = (owner: string): Probed =>
-      this.#probeAlphabets((alphabet) => reuseCodes(this.#context, row, owner, { key, alphabet }));
-    const { used, unused } = probe(row.link.creatorId);
+    const probe = (form: LiveRow, owner: string): Probed =>
+      this.#probeAlphabets((alphabet) => reuseCodes(this.#context, form, owner, { key, alphabet }));
+    const probed = formsOf(row).map((form) => probe(form, row.link.creatorId));
+    const used = probed.flatMap((one) => one.used);
+    const matchesOrMatched = (one: UsedCode, matches: (state: UsedCode) => boolean): boolean =>
+      matches(one) || this.#statesOf(one).some((link) => matches({ ...one, link }));
     const similar = (this.#known.similar.get(row) ?? []).flatMap((code) => this.#at(code) ?? []);
-    const matching = similar.filter(
-      (one) => wasReusable(row, one) || this.#statesOf(one).some((link) => wasReusable(row, { ...one, link })),
-    );
-    const all = [...used.filter((one) => this.#belongsTo(row, one)), ...matching];
-    const formerOwners = ownersOf(row, this.#options).filter((owner) => owner !== row.link.creatorId);
+    const all = [
+      // Links with any tags share the first code of the sequence.
+      ...used.filter((one) => this.#belongsTo(row, one) && matchesOrMatched(one, (state) => !lacksTag(row, state))),
+      ...similar.filter((one) => matchesOrMatched(one, (state) => wasReusable(row, state))),
+    ];
+    const ofFormerOwners = this.#identitiesOf(row)
+      .filter(({ owner }) => owner !== row.link.creatorId)
+      .flatMap(({ form, owner }) => probe(form, owner).used);
     const description = descriptionOf(row.link);
-    const exact = [...all, ...formerOwners.flatMap((owner) => probe(owner).used)].filter(
-      ({ link }) => link !== undefined && descriptionOf(link) === description,
+    const descriptions = new Set(formsOf(row).map(({ link }) => descriptionOf(link)));
+    const exact = [...all, ...ofFormerOwners].filter(
+      ({ link }) => link !== undefined && descriptions.has(descriptionOf(link)),
     );
     if (hasOwnLink || exact.length > 0 || row.given.source?.isRepeat === true)
       return { used: exact, unused: undefined };
@@ -178,7 +198,7 @@ export class RowPlanner {
       if (rival !== undefined) return descriptionOf(rival) === description;
       return link === undefined || !this.#known.descriptions.has(descriptionOf(link));
     });
-    return { used: unclaimed, unused: all.length === 0 ? unused : undefined };
+    return { used: unclaimed, unused: all.length === 0 ? probed[0]?.unused : undefined };
   }
 
   /** A row can have several links, because a changed or removed link may have a replacement later in its sequence. */
@@ -198,7 +218,8 @@ export class RowPlanner {
       obstacle = `an earlier row has the same ${isDerived || code === row.code ? 'code' : 'external ID'}`;
     // An unrelated link could have the derived code by chance.
     else if (isDerived && link?.url !== row.link?.url) obstacle = 'give the row this code to replace the destination';
-    let plan = planExisting(row, used, this.#options, obstacle);
+    const level = levelOf(currentMap(this.#context.shards));
+    let plan = planExisting(withFollowingConfirmation(row, link, level), used, this.#options, obstacle);
     if (plan.status === 'restored' && (plan.replace?.after.expiresAtMs ?? Infinity) <= this.#context.clock.nowMs()) {
       const message = 'the link is in the trash, and its expiry has passed; give the row a new or empty expiry';
       plan = { status: 'conflict', code, message };
@@ -213,7 +234,9 @@ export class RowPlanner {
   #mayBeForged(row: LiveRow, { code, link }: UsedCode): boolean {
     const owners = ownersOf(row, this.#options);
     if (!isExclusive(row) || link === undefined || owners.includes(link.creatorId)) return false;
-    const unkeyed = owners.flatMap((owner) => [...contentCodes(this.#context, row, owner, { alphabet: 'full' })]);
+    const unkeyed = this.#identitiesOf(row).flatMap(({ form, owner }) =>
+      Array.from(contentCodes(this.#context, form, owner, { alphabet: 'full' })),
+    );
     return [...stepsOf(this.#context, unkeyed)].some((step) => step.code === code);
   }
 
@@ -257,6 +280,13 @@ export class RowPlanner {
   }
 }
 
+/** An external ID is unique across domains, so a row on another domain may be an unrelated record with the same ID. */
+function domainConflict({ domain: wanted = defaultDomain }: Candidate, code: string): Plan {
+  const { domain = defaultDomain } = splitCode(code);
+  const message = `the link with this external ID is on the domain "${domain}", not "${wanted}"; give the row that domain, or another ID or owner`;
+  return { status: 'conflict', code, message };
+}
+
 /** Whether an earlier row of the file has the same derived codes, although it may be meant for another recipient. */
 function wouldShareLink(row: LiveRow): boolean {
   const { isRepeat, key } = row.given.source ?? {};
@@ -267,9 +297,14 @@ function wasChanged({ revision, createRevision }: Link): boolean {
   return revision !== createRevision;
 }
 
+function lacksTag(row: LiveRow, { link }: UsedCode): boolean {
+  return link !== undefined && formsOf(row).every((form) => unmetFields(link, form.link).includes('tags'));
+}
+
 /** Whether the link matches the row, or may have matched it before it was restricted. */
-function wasReusable(row: LiveRow, { code, link }: UsedCode): boolean {
-  if (link === undefined || link.externalId !== undefined) return false;
+function wasReusable(row: LiveRow, used: UsedCode): boolean {
+  const { code, link } = used;
+  if (link === undefined || link.externalId !== undefined || lacksTag(row, used)) return false;
   if (!hasWantedPlace({ ...link, code }, wantedOf(row))) return false;
   return differencesOf(row, link).every((name) => wasChanged(link) && restrictions.has(name));
 }

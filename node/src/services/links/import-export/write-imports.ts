@@ -2,6 +2,8 @@
 // Sends the commands of an import to their shards, combined into a few proposals.
 import { limits } from '@shortlink/common/limits.ts';
 import { asEdited, importMarks } from '@shortlink/common/links/import-mark.ts';
+import { changedOrigin, datedClicksLevel, importedClicks } from '@shortlink/common/links/link-origin.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ImportLink } from '../../../core/links/commands/import-link.ts';
 import type { ReplaceLink } from '../../../core/links/commands/replace-link.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
@@ -82,7 +84,8 @@ function commandOf(
 ): ImportCommand | undefined {
   if (code === undefined) return undefined;
   if (replace !== undefined) {
-    const { before, after, isEdit } = replace;
+    const { before, isEdit } = replace;
+    const after = withTotalTime(context, before.link, replace.after);
     const link = isEdit ? asEdited(after) : marked(after);
     const conditions = { restores: before.removal === 'deleted', ifCreator: before.link.creatorId };
     return { type: 'replaceLink', dedup: ownDedup(context), code, link, ...conditions };
@@ -92,6 +95,11 @@ function commandOf(
   const link = create.link && marked(create.link);
   const keepMs = context.policy.historyMs ?? 100 * 365 * 86_400_000;
   return { type: 'importLink', code, link, removal: link === undefined ? removal : undefined, versions, keepMs };
+}
+
+function withTotalTime({ shards, clock }: CreateContext, before: Link, after: Link): Link {
+  if (importedClicks(after) === importedClicks(before) || levelOf(currentMap(shards)) < datedClicksLevel) return after;
+  return { ...after, origin: changedOrigin(after, { totalAtMs: clock.nowMs() }) };
 }
 
 /** For a removed link, this is the first version of its history, if there is one. */

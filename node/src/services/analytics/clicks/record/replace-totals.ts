@@ -3,7 +3,13 @@
 // imported with their dates, they are subtracted from the total, so that each click counts once.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { changedOrigin, datedClicks, importedClicks } from '@shortlink/common/links/link-origin.ts';
+import {
+  changedOrigin,
+  datedClicks,
+  datedClicksLevel,
+  importedClicks,
+  totalTimeMs,
+} from '@shortlink/common/links/link-origin.ts';
 import { levelOf } from '../../../../core/cluster/cluster-map.ts';
 import type { Link } from '../../../../core/links/rows/link.ts';
 import { readHolders } from '../../../shared/code-holders.ts';
@@ -16,8 +22,6 @@ import { failureOf } from '../../../shared/result-errors.ts';
 import type { Visits } from '../../click-storage/click-series.ts';
 import type { LinkVisits } from './import-visits.ts';
 
-/** From this level, the `origin` of a link records its dated clicks. */
-const datedClicksLevel = 13;
 /** One request wins each round of conflicts. */
 const attemptsMax = 32;
 /** The appends of the same request use the idempotency rows below this one. */
@@ -47,7 +51,7 @@ export function aboutLink(code: string, error: ServiceError): ServiceError {
 
 function isAffected({ link, visits }: LinkVisits<Link>): boolean {
   const hasTotal = link.resetRevision === undefined && importedClicks(link) + datedClicks(link) > 0;
-  return hasTotal && clicksBefore(link.updatedAtMs, visits) > 0;
+  return hasTotal && clicksBefore(totalTimeMs(link), visits) > 0;
 }
 
 function clicksBefore(endMs: number, visits: readonly Visits[]): number {
@@ -66,7 +70,7 @@ async function replaceTotal(
 ): Promise<void> {
   const { shards, sha256 } = dependencies;
   const { code } = first;
-  const replaced = clicksBefore(first.updatedAtMs, visits);
+  const replaced = clicksBefore(totalTimeMs(first), visits);
   // A later total also includes the visits that this one does not.
   const added = clicksBefore(Infinity, visits);
   const canonical = utf8(JSON.stringify([code, added]));
