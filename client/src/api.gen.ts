@@ -3024,7 +3024,7 @@ export interface LinkSelectionPurge {
   readonly tag?: string;
   /** Selects all links, statistics and shared reports of `creatorId`. Requires an administrator. */
   readonly everything?: boolean;
-  /** The owner of the links. An application can omit it. An administrator must specify it, select a team or pass `allOwners`. */
+  /** The owner of the links. An application can omit it, but the request then fails if the key may change matching links of other owners. An administrator must specify it, select a team or pass `allOwners`. */
   readonly creatorId?: string;
   /** Selects among the links of all owners. Requires an administrator. */
   readonly allOwners?: boolean;
@@ -3092,6 +3092,13 @@ export interface MergeResult {
   readonly movedLinks: number;
   /** Links that are blocked or deleted, or whose external ID the person already uses. Change that, and repeat the merge. */
   readonly skippedLinks: number;
+  /** The codes of the skipped links that are in the trash. */
+  readonly removed?: ReadonlyArray<string>;
+  /** The other skipped links, and why they cannot move. */
+  readonly failures?: ReadonlyArray<{
+    readonly code: string;
+    readonly problem: string;
+  }>;
   /** The effects on roles, sessions, keys and reports. */
   readonly warnings?: ReadonlyArray<string>;
   readonly nextCursor?: string;
@@ -3462,13 +3469,13 @@ export interface PurgedLink {
 export interface PurgedLinks {
   /** The links that this request erased, or would erase. */
   readonly codes: ReadonlyArray<string>;
-  /** The selected owner. With `allOwners`, the owners of the links in `codes`. */
+  /** The selected owner, and the creator IDs that were merged into them. With `allOwners`, the owners of the links in `codes`. */
   readonly creatorIds?: ReadonlyArray<string>;
   /** The blocked links that remain. Only an administrator can erase them. */
   readonly blockedCodes: ReadonlyArray<string>;
   /** Omitted once the purge is complete. */
   readonly nextCursor?: string;
-  /** Names the aliases of the links. */
+  /** Names the aliases of the links, and the former creator IDs that are not included. */
   readonly warnings?: ReadonlyArray<string>;
   /** When the data is erased from the object store. Omitted if there is none. */
   readonly objectStoreUntil?: string;

@@ -48,6 +48,8 @@ export async function mergePeople(
     result.user = page.user;
     result.movedLinks += page.movedLinks;
     result.skippedLinks += page.skippedLinks;
+    if (page.removed) result.removed = [...(result.removed ?? []), ...page.removed];
+    if (page.failures) result.failures = [...(result.failures ?? []), ...page.failures];
     cursor = page.nextCursor;
   }
   return result;

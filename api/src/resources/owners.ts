@@ -125,6 +125,11 @@ export const ownerOperations = {
           skippedLinks: natural.describe(
             'Links that are blocked or deleted, or whose external ID the person already uses. Change that, and repeat the merge.',
           ),
+          removed: z.array(z.string()).optional().describe('The codes of the skipped links that are in the trash.'),
+          failures: z
+            .array(z.object({ code: z.string(), problem: z.string() }))
+            .optional()
+            .describe('The other skipped links, and why they cannot move.'),
           warnings: z.array(z.string()).optional().describe('The effects on roles, sessions, keys and reports.'),
           nextCursor: z.string().optional(),
         })

@@ -83,10 +83,12 @@ async function merge(turn: Turn): Promise<void> {
     human.entries.find((entry) => entry !== survivor),
     'the other entry',
   );
-  let { body } = await turn.send({
+  const result = await turn.attempt({
     mergeUser: { id, body: { from: source.id } },
     'shortlink user merge': [source.id, '--into', id, '--yes'],
   });
+  // The command fails after the merge if a link cannot move.
+  let { body } = result.warning.includes('could not move') ? result : turn.accept(result);
   while (body.nextCursor !== undefined)
     body = await turn.connection.asRoot('mergeUser', { id, body: { from: source.id, cursor: body.nextCursor } });
   const both = [survivor, source];

@@ -193,23 +193,21 @@ export async function moveHoldings(
     );
 }
 
-/**
- * Returns whether the link moved. A blocked or deleted link cannot change, the person may have another link with its
- * external ID, and another request may have moved it.
- */
+/** A link is `gone` if it is deleted or no longer kept, or if another request has moved it. */
 export async function moveLink(
   { links }: OwnerServices,
   { code, creatorId }: { readonly code: string; readonly creatorId: string },
   user: User,
   { deadlineMs, actor }: WriteOptions,
-): Promise<boolean> {
+): Promise<'moved' | 'gone' | { readonly problem: string }> {
   try {
     await links.transfer(code, creatorIdOf(user), { deadlineMs, actor, ifCreator: creatorId, isSamePerson: true });
-    return true;
+    return 'moved';
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
-    if (error.kind === 'conflict' && error.field === 'externalId') return false;
-    if (['linkBlocked', 'notFound', 'gone'].includes(error.kind)) return false;
+    if (error.kind === 'notFound' || error.kind === 'gone') return 'gone';
+    if (error.kind === 'linkBlocked' || (error.kind === 'conflict' && error.field === 'externalId'))
+      return { problem: error.message };
     throw error;
   }
 }

@@ -33,7 +33,16 @@ export interface MergePage {
   readonly warnings?: readonly string[];
   readonly movedLinks: number;
   readonly skippedLinks: number;
+  /** The skipped links that stay in the trash of a former ID. */
+  readonly removed?: readonly string[];
+  /** The other skipped links. */
+  readonly failures?: readonly Failure[];
   readonly nextCursor?: string | undefined;
+}
+
+interface Failure {
+  readonly code: string;
+  readonly problem: string;
 }
 
 const linksPerPage = 200;
@@ -185,7 +194,7 @@ async function moveLinks(
   if (digits === undefined)
     throw new ServiceError('invalid', 'cursor must be the nextCursor of the previous response', { field: 'cursor' });
   const formerIds = ownerIdsOf(user).slice(1);
-  const counts = { movedLinks: 0, skippedLinks: 0 };
+  const counts = { movedLinks: 0, skippedLinks: 0, removed: [] as string[], failures: [] as Failure[] };
   let cursor = rest || undefined;
   for (let step = Number(digits); step < 2 * formerIds.length; step++) {
     if (counts.movedLinks >= linksPerPage) return { ...counts, user, nextCursor: `${step}.` };
@@ -194,8 +203,16 @@ async function moveLinks(
       ? services.links.list(query, linearizable(options))
       : services.links.trash({ ...query, includeRetained: true }, linearizable(options)));
     const links = 'links' in page ? page.links : page.removals.map(({ link }) => link);
-    for (const isMoved of await Promise.all(links.map(async (link) => moveLink(services, link, user, options))))
-      counts[isMoved ? 'movedLinks' : 'skippedLinks']++;
+    const results = await Promise.all(
+      links.map(async (link) => ({ code: link.code, outcome: await moveLink(services, link, user, options) })),
+    );
+    for (const { code, outcome } of results) {
+      if (outcome === 'moved') counts.movedLinks++;
+      else if (outcome !== 'gone') counts.failures.push({ code, ...outcome });
+      // A link that was deleted after it was listed appears again in the trash.
+      else if ('removals' in page) counts.removed.push(code);
+    }
+    counts.skippedLinks = counts.removed.length + counts.failures.length;
     cursor = page.cursor;
     if (cursor !== undefined) return { ...counts, user, nextCursor: `${step}.${cursor}` };
   }

@@ -51,6 +51,23 @@ test('user merge shows a preview, needs confirmation, and continues after an int
   expect((await run(`user merge ${email} --yes`)).out).toContain('moved 0 links');
 });
 
+test('user merge moves what it can, names the other links, and fails unless they are deleted', async () => {
+  const { admin, run, older, newer } = await startWithDuplicate();
+  await admin.createLink({ body: { url, code: 'kept', creatorId: `user:${older}`, externalId: 'rival' } });
+  for (const code of ['free', 'rival', 'blocked', 'deleted'])
+    await admin.createLink({ body: { url, code, creatorId: `user:${newer}`, externalId: code } });
+  await admin.blockLink({ body: { code: 'blocked' } });
+  await admin.deleteLink({ code: 'deleted' });
+  const merge = `user merge ${newer} --into ${older} --yes`;
+  const { exitCode, out, err } = await run(merge);
+  expect([exitCode, out]).toEqual([exitCodes.failed.code, expect.stringContaining('moved 1 link')]);
+  for (const text of ['cannot transfer rival: ', 'cannot transfer blocked: ', 'transfer them: deleted', 'user merge'])
+    expect(err).toContain(text);
+  await admin.unblockLink({ body: { code: 'blocked' } });
+  await admin.updateLink({ code: 'rival', body: { externalId: 'other' } });
+  expect(await run(merge)).toMatchObject({ exitCode: 0, out: expect.stringContaining('moved 2 links') });
+});
+
 test.for(['disable', 'delete', 'sign-out', 'update --role viewer'])(
   'user %s names the duplicate that keeps its access',
   async (command) => {

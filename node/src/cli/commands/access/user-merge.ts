@@ -15,6 +15,7 @@ import { longProgress } from '../../output/long-progress.ts';
 import { confirm } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
+import { printUnmovedLinks } from '../../output/unmoved-links.ts';
 
 interface Merge {
   readonly id: string;
@@ -26,7 +27,7 @@ export const userMerge = command({
   summary: 'Merge a duplicate into a person, with their links, teams, keys, reports and bans',
   details: [
     'Without --into, it merges the two users who have an address, and keeps the older one.',
-    'A merge cannot be undone. If it is interrupted, repeat the command.',
+    'A merge cannot be undone. If it is interrupted, repeat the command. If links cannot move, it moves the others, names the rest and fails.',
   ],
   args: [
     { name: 'from', help: 'a user’s email address, or with --into, also a user ID or an address that is a creator ID' },
@@ -57,20 +58,19 @@ export const userMerge = command({
     const result = await mergePeople(client, { id, from }, (count) => progress(`moved ${count} links`, 0, 0)).finally(
       () => clearProgress(io),
     );
-    const { user, movedLinks, skippedLinks } = result;
+    const { user, movedLinks, skippedLinks, removed = [], failures = [] } = result;
     printResult(
       io,
       flags.output,
       result,
       () => `merged ${from} into ${user.name} (${user.id}), and moved ${counted(movedLinks, 'link')}`,
     );
-    if (skippedLinks === 0) return;
-    const advice = `change that, and run shortlink user merge ${shellWord(from)} --into ${shellWord(id)}`;
-    printWarnings(io, {
-      warnings: [
-        `${counted(skippedLinks, 'link')} did not move (blocked, deleted or duplicate external ID); ${advice}`,
-      ],
-    });
+    printUnmovedLinks(io, { removed, failures });
+    // As in a transfer, the links in the trash are no failure.
+    const failed = skippedLinks - removed.length;
+    if (failed === 0) return;
+    const advice = `correct that, and run shortlink user merge ${shellWord(from)} --into ${shellWord(id)}`;
+    throw new CliError('failed', `could not move ${counted(failed, 'link')}; ${advice}`);
   },
 });
 

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Disables, enables and deletes people, and lists what outlasts them.
 import type { Methods, SharedReport, UserIntegrations } from '@shortlink/client/api.gen.ts';
+import { tryEach } from '@shortlink/client/each-item.ts';
 import { allSharedReports, reportSubject } from '@shortlink/client/shared-reports.ts';
+import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
+import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { visibleText } from '@shortlink/common/cli/visible-text.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { clientOf, warningClientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
@@ -18,7 +23,7 @@ const offboardingFlags = {
   'keep-reports': {
     kind: 'bool',
     default: false,
-    help: 'First take over their active shared reports, whose URLs then depend on your key or token.',
+    help: 'First take over their active shared reports, whose URLs then depend on your key or token. If one is rejected, the user is not changed.',
   },
   ...clientFlags,
 } as const;
@@ -85,17 +90,29 @@ export const userIntegrations = command({
   },
 });
 
-/** Skips suspended reports, which may have been stopped on purpose by revoking a leaked key. */
+/**
+ * Skips suspended reports, which may have been stopped on purpose by revoking a leaked key. Offboarding revokes personal
+ * reports for good, so it must not follow if one was rejected. @throws CliError
+ */
 async function takeOverReports(client: Methods, io: Io, userId: string): Promise<void> {
   const { sharedReports = [] } = await client.getUserIntegrations({ id: userId });
   const ids = new Set(sharedReports.map(({ id }) => id));
-  for (const report of (await allSharedReports(client)).filter(({ id }) => ids.has(id))) {
-    const name = `the report ${report.id} of ${subjectOf(report)}`;
+  const reports = new Map((await allSharedReports(client)).filter(({ id }) => ids.has(id)).map((one) => [one.id, one]));
+  const problems = await tryEach([...reports.keys()], async (id) => {
+    const report = defined(reports.get(id), 'the report');
+    const name = `the report ${id} of ${subjectOf(report)}`;
     if (report.status === 'active') {
-      await client.updateSharedReport({ id: report.id, body: { takeOver: true } });
+      await client.updateSharedReport({ id, body: { takeOver: true } });
       io.err(`note: took over ${name}; its former sender may still know the URL`);
     } else printWarnings(io, { warnings: [`did not take over ${name}, because it is suspended`] });
-  }
+  });
+  if (problems.length === 0) return;
+  for (const problem of problems) io.err(visibleText(`shortlink: cannot take over the report ${problem}`));
+  const advice = 'repeat the command, or omit --keep-reports to continue without the rest';
+  throw new CliError(
+    'failed',
+    `could not take over ${counted(problems.length, 'shared report')}, so the user still has access; ${advice}`,
+  );
 }
 
 function subjectOf(report: Omit<SharedReport, 'status'>): string {

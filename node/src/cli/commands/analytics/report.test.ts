@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
-import { expect, onTestFinished, test } from 'vitest';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import { email, startPeople } from '../../../servers/testing/people-fixture.ts';
+import { SharedReports } from '../../../services/analytics/shared-reports/shared-reports.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
 test('report share prints a URL, which report revoke accepts in place of the ID', async () => {
@@ -57,6 +59,26 @@ test('user disable --keep-reports takes over active reports, and report update a
   expect((await run(`report update ${active.id} --tag typo`)).err).toContain('warning: the report covers 0');
   expect((await run(`report update ${active.id}`)).err).toContain('nothing to change');
 });
+
+test.for(['disable', 'delete'])(
+  'user %s --keep-reports continues after a rejected report, and loses none',
+  async (verb) => {
+    const { api, invite, accept, read } = await startPeople();
+    const ann = await accept(await invite('editor'));
+    const reports = await Promise.all(['a', 'b', 'c'].map(async (tag) => ann.createSharedReport({ body: { tag } })));
+    const update = vi
+      .spyOn(SharedReports.prototype, 'update')
+      .mockRejectedValueOnce(new ServiceError('conflict', 'busy'));
+    onTestFinished(() => update.mockRestore());
+    const run = async () =>
+      runCli(['user', verb, email, '--keep-reports'], { SHORTLINK_API: api.origin, SHORTLINK_TOKEN: adminToken });
+    const { exitCode, err } = await run();
+    expect([exitCode, err.match(/took over/g)?.length]).toEqual([exitCodes.failed.code, 2]);
+    expect(err).toMatch(/cannot take over the report \w{16}: .*busy[^]*still has access/);
+    expect((await run()).exitCode).toBe(0);
+    for (const report of reports) expect(await read(report)).toBe(200);
+  },
+);
 
 test('report url prints the same URL again, but only for its creator', async () => {
   const { api, admin } = await startPeople();

@@ -17,6 +17,7 @@ import { ownerNames } from '../../output/owner-names.ts';
 import { exampleLines, showPreview } from '../../output/preview.ts';
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
+import { printUnmovedLinks } from '../../output/unmoved-links.ts';
 
 interface Request {
   readonly from: string;
@@ -73,9 +74,7 @@ export async function transferAll(api: Api, io: Io, request: Request): Promise<v
     });
   if (transferred + blocked.length + removed.length + failures.length + movedReports.length === 0)
     io.err(`shortlink: warning: ${from} owns no links; the links of a deleted user belong to user:ID`);
-  if (removed.length > 0)
-    io.err(`shortlink: warning: restore these links from the trash to transfer them: ${removed.join(', ')}`);
-  for (const { code, problem } of failures) io.err(visibleText(`shortlink: cannot transfer ${code}: ${problem}`));
+  printUnmovedLinks(io, result);
   if (blocked.length > 0) throw new CliError('failed', `blocked links were not transferred: ${blocked.join(', ')}`);
   if (failures.length > 0) throw new CliError('failed', `could not transfer ${counted(failures.length, 'link')}`);
   if (problems.length > 0) throw new CliError('failed', `could not move ${counted(problems.length, 'shared report')}`);

@@ -109,5 +109,6 @@ async function mergeUser(
   const details = { from: body.from, addedTeams: holdings?.teams, changedKeys: holdings?.keys.map((key) => key.id) };
   describeChange(target, details, { isRepeat: body.dryRun === true || holdings === undefined });
   const user = await userJson(services, page.user, options);
-  return { ...page, user, holdings, warnings: unlessEmpty(page.warnings) };
+  const skipped = { removed: unlessEmpty(page.removed), failures: unlessEmpty(page.failures) };
+  return { ...page, ...skipped, user, holdings, warnings: unlessEmpty(page.warnings) };
 }
