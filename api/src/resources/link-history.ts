@@ -139,7 +139,7 @@ export const linkHistoryOperations = {
           .string()
           .optional()
           .describe(
-            'The owner of the links. An application can omit it. An administrator must specify it, select a team or pass `allOwners`.',
+            'The owner of the links. An application can omit it, but the request then fails if the key may change matching links of other owners. An administrator must specify it, select a team or pass `allOwners`.',
           ),
         allOwners: z.boolean().optional().describe('Selects among the links of all owners. Requires an administrator.'),
         dryRun: z.boolean().optional().describe('Lists the links, and erases nothing.'),
@@ -155,12 +155,16 @@ export const linkHistoryOperations = {
           creatorIds: z
             .array(z.string())
             .optional()
-            .describe('The selected owner. With `allOwners`, the owners of the links in `codes`.'),
+            .describe(
+              'The selected owner, and the creator IDs that were merged into them. With `allOwners`, the owners of the links in `codes`.',
+            ),
           blockedCodes: z
             .array(linkCode)
             .describe('The blocked links that remain. Only an administrator can erase them.'),
           nextCursor: z.string().optional().describe('Omitted once the purge is complete.'),
-          warnings: warnings.describe('Names the aliases of the links.'),
+          warnings: warnings.describe(
+            'Names the aliases of the links, and the former creator IDs that are not included.',
+          ),
           ...copies,
         })
         .meta({ id: 'PurgedLinks' }),

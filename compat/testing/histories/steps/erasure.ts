@@ -4,6 +4,7 @@ import { root } from '../connection.ts';
 import type { InputOf } from '../connection.ts';
 import { tag } from '../model/links.ts';
 import type { Link } from '../model/links.ts';
+import { ownerIdOf } from '../model/people.ts';
 import { noticesIn } from '../turn.ts';
 import type { Steps, Turn } from '../turn.ts';
 
@@ -27,11 +28,17 @@ function chooseLinks(turn: Turn, { fields: { externalId } }: Link): Selection {
   });
 }
 
-function ofOwner(creatorId: string, { body, flags, includes }: Selection): Selection {
+/** The owner ID of a person also selects the creator IDs that were merged into them. */
+function ofOwner(turn: Turn, creatorId: string, { body, flags, includes }: Selection): Selection {
+  const { entries, humans } = turn.world.people;
+  const listed = entries.find((entry) => ownerIdOf(entry) === creatorId)?.listed;
+  const deleted = humans.flatMap((one) => one.formerEntries).findLast(({ id }) => `user:${id}` === creatorId)?.listed;
+  const formerIds = listed ? listed.formerCreatorIds : deleted?.formerIds?.map((id) => `user:${id}`);
+  const creatorIds = [creatorId, ...(formerIds ?? [])];
   return {
     body: { ...body, creatorId },
     flags: [...flags, '--creator-id', creatorId],
-    includes: (link) => link.fields.creatorId === creatorId && includes(link),
+    includes: (link) => creatorIds.includes(link.fields.creatorId) && includes(link),
   };
 }
 
@@ -71,7 +78,7 @@ async function purge(turn: Turn, { body, flags, includes }: Selection, needed: '
 
 async function purgeOwn(turn: Turn): Promise<void> {
   const link = turn.link();
-  await purge(turn, ofOwner(link.fields.creatorId, chooseLinks(turn, link)), 'create');
+  await purge(turn, ofOwner(turn, link.fields.creatorId, chooseLinks(turn, link)), 'create');
 }
 
 async function purgeOfAllOwners(turn: Turn): Promise<void> {
@@ -84,7 +91,7 @@ async function eraseOwner(turn: Turn): Promise<void> {
   const { creatorId } = turn.link().fields;
   const everything = { body: { everything: true }, flags: ['--everything'], includes: () => true };
   const { reports } = await connection.asRoot('listSharedReports');
-  if (!(await purge(turn, ofOwner(creatorId, everything), 'administer'))) return;
+  if (!(await purge(turn, ofOwner(turn, creatorId, everything), 'administer'))) return;
   const reportIds = reports.filter((report) => report.creatorId === creatorId).map(({ id }) => id);
   for (const report of world.people.credentials.filter(({ id }) => id !== undefined && reportIds.includes(id))) {
     world.people.revoke(report);

@@ -147,7 +147,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   };
   return {
     ...linkHandlers(services, shortUrls, localUrls),
-    ...linkHistoryHandlers(services.links, services.apiKeys, shortUrls),
+    ...linkHistoryHandlers(services.links, services.owners, shortUrls),
     ...linkControlHandlers(services, shortUrls),
     ...teamHandlers(services),
     ...eventHandlers(services.events, services),

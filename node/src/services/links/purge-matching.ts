@@ -8,19 +8,19 @@ import { remainingMs } from '../../ports/deadline.ts';
 import { UnfinishedPurge } from '../admin/audit-log/link-events.ts';
 import { aliasWarnings } from './aliases/affected-aliases.ts';
 import { isAdmin, isSelected, selectionOf } from './purge-selection.ts';
-import type { PurgeQuery } from './purge-selection.ts';
+import type { PurgeOptions, PurgeQuery } from './purge-selection.ts';
 import { takeStep } from './purge-steps.ts';
-import type { PurgeContext, PurgeOptions } from './purge-steps.ts';
+import type { PurgeContext } from './purge-steps.ts';
 import { purgeLink, remainingCopies } from './retention/purge-link.ts';
 import type { Purged } from './retention/purge-link.ts';
 
 export interface PurgedLinks extends Purged {
   readonly codes: readonly string[];
-  /** The selected owner, or else the owners of `codes`. */
+  /** The selected owner with their former IDs, or else the owners of `codes`. */
   readonly creatorIds: readonly string[];
   /** The blocked links that were kept, because the caller is not an administrator. */
   readonly blockedCodes: readonly string[];
-  /** Names the aliases of the links. */
+  /** Names the aliases of the links, and the former IDs that are not included. */
   readonly warnings: readonly string[];
   /** Undefined once the purge is complete. */
   readonly nextCursor: string | undefined;
@@ -36,7 +36,7 @@ export async function purgeMatching(
   query: PurgeQuery,
   options: PurgeOptions,
 ): Promise<PurgedLinks> {
-  const selection = selectionOf(context, query, options);
+  const selection = await selectionOf(context, query, options);
   const mayPurge = ({ block }: Link): boolean => block === undefined || isAdmin(options);
   const reserveMs = remainingMs(context.clock, options) / 2;
   const ownersByCode = new Map<string, string>();
@@ -64,9 +64,15 @@ export async function purgeMatching(
   return {
     ...remainingCopies(context),
     codes,
-    creatorIds: selection.creatorId === undefined ? [...new Set(ownersByCode.values())] : [selection.creatorId],
+    creatorIds:
+      selection.creatorId === undefined
+        ? [...new Set(ownersByCode.values())]
+        : [selection.creatorId, ...selection.formerIds],
     blockedCodes: [...blockedCodes],
-    warnings: await aliasWarnings(context, codes, options),
+    warnings: [
+      ...(query.cursor === undefined ? selection.warnings : []),
+      ...(await aliasWarnings(context, codes, options)),
+    ],
     nextCursor: cursor,
   };
 }

@@ -29,12 +29,29 @@ export interface PurgeSelection {
   readonly tag: string | undefined;
   /** Undefined for all owners. */
   readonly creatorId: string | undefined;
+  /** The other creator IDs of that owner. A merge leaves deleted links and statistics under them. */
+  readonly formerIds: readonly string[];
+  /** Set if the caller has named no owner, although it may have created links for others. */
+  readonly mayMeanOthers: boolean;
   readonly isDryRun: boolean;
+  readonly warnings: readonly string[];
 }
 
-export function isSelected({ externalId, tag, creatorId }: PurgeSelection, link: Link): boolean {
+/** What the people, teams and keys know about a creator ID. */
+export interface PurgeOwners {
+  /** Whether the owner exists even without links. */
+  exists(creatorId: string, options: WriteOptions): Promise<boolean>;
+  /** `reused` are the former IDs under which someone else writes. */
+  formerIdsOf(creatorId: string, options: WriteOptions): Promise<Record<'own' | 'reused', readonly string[]>>;
+}
+
+export interface PurgeOptions extends WriteOptions {
+  readonly owners?: PurgeOwners;
+}
+
+export function isSelected({ externalId, tag, creatorId, formerIds }: PurgeSelection, link: Link): boolean {
   return (
-    (creatorId === undefined || link.creatorId === creatorId) &&
+    (creatorId === undefined || link.creatorId === creatorId || formerIds.includes(link.creatorId)) &&
     (externalId === undefined || link.externalId === externalId) &&
     (tag === undefined || link.tags?.includes(tag) === true)
   );
@@ -45,7 +62,11 @@ export function isAdmin({ actor }: WriteOptions): boolean {
 }
 
 /** @throws ServiceError */
-export function selectionOf(context: CreateContext, query: PurgeQuery, options: WriteOptions): PurgeSelection {
+export async function selectionOf(
+  context: CreateContext,
+  query: PurgeQuery,
+  options: PurgeOptions,
+): Promise<PurgeSelection> {
   const { externalId, tag, everything = false } = query;
   const creatorId = isAdmin(options) ? namedOwner(query, options) : ownOwner(context, query, options);
   if ([externalId !== undefined, tag !== undefined, everything].filter(Boolean).length !== 1 || tag?.trim() === '')
@@ -55,11 +76,19 @@ export function selectionOf(context: CreateContext, query: PurgeQuery, options: 
     const message = `erasing an owner requires feature level ${erasureLevel}, but the cluster is at level ${level}; upgrade all nodes, and raise the level`;
     throw new ServiceError('preconditionFailed', message);
   }
+  const former =
+    creatorId !== undefined && isAdmin(options) ? await options.owners?.formerIdsOf(creatorId, options) : undefined;
   return {
     externalId: externalId === undefined ? undefined : externalIdFilter(externalId),
     tag: tag === undefined ? undefined : exactTag(tag),
     creatorId,
+    formerIds: former?.own ?? [],
+    mayMeanOthers: !isAdmin(options) && query.creatorId === undefined && options.actor?.writeOwner === undefined,
     isDryRun: query.dryRun === true,
+    warnings: (former?.reused ?? []).map(
+      (id) =>
+        `the former creator ID "${id}" is not included, because another person or key uses it; purge it separately`,
+    ),
   };
 }
 

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The steps of a purge by selection. A cursor is the name of a step, a dot, and the position within that step. The search
-// index only speeds up a purge by tag: if it is disabled or lacks links, the shards' links and trash are read instead.
+// The steps of a purge by selection. A cursor is `OWNER/STEP.POSITION`, where the position is that within the step. The
+// search index only speeds up a purge by tag: if it is disabled or lacks links, the shards' links and trash are read instead.
 import { assert } from '@shortlink/common/assert.ts';
 import { keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
-import { parseOwner } from '@shortlink/common/people/owner-names.ts';
 import type { Link } from '../../core/links/rows/link.ts';
 import type { Timers } from '../../ports/clock.ts';
 import { remainingMs } from '../../ports/deadline.ts';
@@ -16,8 +15,8 @@ import { overviewSeries } from '../analytics/click-storage/click-series.ts';
 import { eraseOwnerClicks } from '../analytics/click-storage/erase-clicks.ts';
 import { eraseOwnerReports } from '../analytics/shared-reports/storage/report-records.ts';
 import { getRecords } from '../records/record-batches.ts';
+import { toBase64Url } from '../shared/base64url.ts';
 import { linearizable } from '../shared/dependencies.ts';
-import type { WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import type { AliasDependencies } from './aliases/affected-aliases.ts';
@@ -25,7 +24,8 @@ import { unscannedError } from './external-ids/id-claims.ts';
 import type { OwnedId } from './external-ids/id-records.ts';
 import { readIdRecord } from './find-by-id.ts';
 import { listAcrossShards } from './link-pages.ts';
-import type { PurgeSelection } from './purge-selection.ts';
+import { isSelected } from './purge-selection.ts';
+import type { PurgeOptions, PurgeQuery, PurgeSelection } from './purge-selection.ts';
 import { eraseDiscardedEvents } from './retention/discarded-links.ts';
 import { listTrash } from './retention/trash.ts';
 import type { CreateContext } from './write/new-links.ts';
@@ -47,11 +47,6 @@ interface TagPage {
 
 export type PurgeContext = CreateContext & AliasDependencies & PurgeDependencies;
 
-export interface PurgeOptions extends WriteOptions {
-  /** Returns whether an API key has the creator ID. Such an owner exists even without links. */
-  readonly hasKey?: (creatorId: string) => Promise<boolean>;
-}
-
 interface StepResult {
   /** They need not match the selection. */
   readonly links?: readonly Link[];
@@ -67,6 +62,7 @@ type Steps = Readonly<Record<string, Step>>;
 
 const pageLinks = limits.listMaxLinks;
 const pauseMaxMs = 1000;
+const namedOwnersMax = 10;
 
 /** Handles one page. `cursor` repeats it, and `next` is undefined after the last one. @throws ServiceError */
 export async function takeStep(
@@ -75,18 +71,56 @@ export async function takeStep(
   given: string | undefined,
   options: PurgeOptions,
 ): Promise<{ readonly links: readonly Link[]; readonly cursor: string; readonly next: string | undefined }> {
-  const steps = Object.entries({
-    ...ownerCheck(context, selection, options),
-    ...linkSources(context, selection, options),
-    ...(selection.isDryRun ? {} : finalSteps(context, selection, options)),
-  });
-  const cursors = steps.map(([name]) => `${name}.`);
+  const { creatorId, formerIds } = selection;
+  const sourcesOf = (owner: string | undefined): Steps =>
+    linkSources(context, { ...selection, creatorId: owner }, options);
+  const steps = [
+    ownerCheck(context, selection, options),
+    sourcesOf(creatorId),
+    ...formerIds.map((id, i) => mapSteps(`former${i}`, sourcesOf(id))),
+    selection.mayMeanOthers
+      ? mapSteps('others', sourcesOf(undefined), (result) => rejectOthers(selection, result))
+      : {},
+    selection.isDryRun ? {} : finalSteps(context, selection, options),
+  ].flatMap((some) => Object.entries(some));
+  const cursors = steps.map(([name]) => `${cursorPrefix(creatorId)}${name}.`);
   const index = given === undefined ? 0 : cursors.findIndex((prefix) => given.startsWith(prefix));
-  const [name, step] = steps[index] ?? [];
-  if (name === undefined || step === undefined) throw invalidCursor();
-  const cursor = given ?? `${name}.`;
-  const { links = [], position, skips = 0 } = await step(cursor.slice(name.length + 1) || undefined);
-  return { links, cursor, next: position === undefined ? cursors[index + 1 + skips] : `${name}.${position}` };
+  const start = cursors[index];
+  const step = steps[index]?.[1];
+  if (start === undefined || step === undefined) throw invalidCursor();
+  const cursor = given ?? start;
+  const { links = [], position, skips = 0 } = await step(cursor.slice(start.length) || undefined);
+  return { links, cursor, next: position === undefined ? cursors[index + 1 + skips] : start + position };
+}
+
+/** Whether an earlier page has selected exactly this creator ID. Once its links are gone, it could name a person instead. */
+export function continuesWithOwner({ creatorId, cursor }: PurgeQuery): boolean {
+  return cursor?.startsWith(cursorPrefix(creatorId)) === true;
+}
+
+function cursorPrefix(creatorId = ''): string {
+  return `${toBase64Url(utf8(creatorId))}/`;
+}
+
+/** Repeats steps under other names. */
+function mapSteps(prefix: string, steps: Steps, check = (result: StepResult): StepResult => result): Steps {
+  const entries = Object.entries(steps).map(([name, step]): [string, Step] => [
+    `${prefix}-${name}`,
+    async (position) => check(await step(position)),
+  ]);
+  return Object.fromEntries(entries);
+}
+
+/** Only an administrator can purge the links that an application has created for others, so their erasure must fail. */
+function rejectOthers(selection: PurgeSelection, { links = [], ...rest }: StepResult): StepResult {
+  const own = selection.creatorId;
+  const left = links.filter(
+    (link) => link.creatorId !== own && isSelected({ ...selection, creatorId: undefined }, link),
+  );
+  const owners = [...new Set(left.map(({ creatorId }) => `"${creatorId}"`))].slice(0, namedOwnersMax);
+  if (owners.length === 0) return rest;
+  const message = `matching links of other owners remain, including ${owners.join(', ')}, and only an administrator can purge them; to purge only your own, specify "${own}" as creatorId (--creator-id)`;
+  throw new ServiceError('forbidden', message, { field: 'creatorId' });
 }
 
 function invalidCursor(): ServiceError {
@@ -96,8 +130,6 @@ function invalidCursor(): ServiceError {
 /** Any text is a valid creator ID, so a mistyped one would otherwise be confirmed as erased. */
 function ownerCheck(context: PurgeContext, { creatorId }: PurgeSelection, options: PurgeOptions): Steps {
   if (creatorId === undefined || creatorId === options.actor?.creatorId) return {};
-  // The request has already resolved these names.
-  if (['user', 'team'].includes(parseOwner(creatorId).kind)) return {};
   const reading = linearizable(options);
   return {
     owner: async (cursor) => {
@@ -105,13 +137,13 @@ function ownerCheck(context: PurgeContext, { creatorId }: PurgeSelection, option
       if (page.links.length > 0) return { skips: 1 };
       if (page.cursor !== undefined) return { position: page.cursor };
       const heads = await getRecords(context.shards, 'seriesHead', [overviewSeries(creatorId)], reading);
-      return { skips: heads.size > 0 || (await options.hasKey?.(creatorId)) === true ? 1 : 0 };
+      return { skips: heads.size > 0 || (await options.owners?.exists(creatorId, options)) === true ? 1 : 0 };
     },
     formerOwner: async (cursor) => {
       const page = await listTrash(context, { creatorId, limit: 1, cursor }, reading);
       if (page.removals.length > 0) return {};
       if (page.cursor !== undefined) return { position: page.cursor };
-      const message = `nothing was erased, because no link, key or click has the owner "${creatorId}"; check its spelling`;
+      const message = `nothing was erased, because no person, team, key, link or click has the owner "${creatorId}"; check its spelling`;
       throw new ServiceError('invalid', message, { field: 'creatorId', reason: 'unknownOwner' });
     },
   };
@@ -165,16 +197,20 @@ async function linksAfter({ shards }: PurgeContext, after: string, options: Call
 }
 
 function finalSteps(context: PurgeContext, selection: PurgeSelection, options: CallOptions): Steps {
-  const { externalId, tag, creatorId } = selection;
+  const { externalId, tag, creatorId, formerIds } = selection;
   // A link that has left the trash cannot be selected, so its events must not keep what the purge is meant to erase.
-  const discarded: Step = async () => ((await eraseDiscardedEvents(context, 0, options)) ? {} : { position: '' });
+  const discarded: Step = async (position) => ({
+    position: await eraseDiscardedEvents(context, { position }, options),
+  });
   if (creatorId === undefined || (externalId ?? tag) !== undefined) return { discarded };
   return {
     discarded,
     clicks: async (position) => awaitClicks(context, Number(position ?? 0), options),
     statistics: async () => {
-      await eraseOwnerReports(context, creatorId, options);
-      await eraseOwnerClicks(context, creatorId, options);
+      for (const id of [creatorId, ...formerIds]) {
+        await eraseOwnerReports(context, id, options);
+        await eraseOwnerClicks(context, id, options);
+      }
       return {};
     },
   };

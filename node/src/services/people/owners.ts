@@ -19,7 +19,7 @@ import type { Holdings, OwnerServices } from './holdings.ts';
 import { mergePeople } from './merge-people.ts';
 import type { MergePage, MergeRequest } from './merge-people.ts';
 import { personSuspension } from './suspensions.ts';
-import { addressIn, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
+import { addressIn, idsOf, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
 import type { User } from './users.ts';
 
 /**
@@ -148,6 +148,41 @@ export class Owners {
     return id === undefined
       ? (await directoryAt(this.#services, [creatorId], options)).personWritingAs(creatorId)
       : this.#services.users.find(id, linearizable(options));
+  }
+
+  /** Whether a team, a key, a shared report or a person, even a deleted one, has the creator ID. */
+  async exists(creatorId: string, options: WriteOptions): Promise<boolean> {
+    const { teams, users, apiKeys } = this.#services;
+    const name = parseOwner(creatorId);
+    return (
+      (name.kind === 'team' && (await teams.find(name.name, linearizable(options))) !== undefined) ||
+      (name.kind === 'user' && (await users.isTaken(name.id, options))) ||
+      (await this.personWith(creatorId, options)) !== undefined ||
+      (await apiKeys.listService(options)).some((key) => key.creatorId === creatorId) ||
+      (await reportsOf(this.#services, (id) => id === creatorId, options)).length > 0
+    );
+  }
+
+  /**
+   * Returns the creator IDs that were merged into the person with this owner ID. `reused` has those under which another
+   * person or an application writes. The record of a deleted person keeps only their user IDs.
+   */
+  async formerIdsOf(creatorId: string, options: WriteOptions): Promise<Record<'own' | 'reused', readonly string[]>> {
+    const { users, apiKeys } = this.#services;
+    const userId = userIdOf(creatorId);
+    const person = await (userId === undefined
+      ? this.personWith(creatorId, options)
+      : users.findOrRemains(userId, options));
+    const ids: Record<'own' | 'reused', string[]> = { own: [], reused: [] };
+    if (person === undefined || creatorIdOf(person) !== creatorId) return ids;
+    const formerIds = union(ownerIdsOf(person), principalIdsOf(person).slice(1)).slice(1);
+    const keys = formerIds.length === 0 ? [] : (await apiKeys.listService(options)).filter(isUnrevoked);
+    const otherKeys = keys.filter((key) => !idsOf(person).some((id) => id === apiKeys.holderIdOf(key)));
+    for (const id of formerIds) {
+      const writer = (await this.personWith(id, options)) ?? person;
+      ids[writer.id !== person.id || otherKeys.some((key) => key.creatorId === id) ? 'reused' : 'own'].push(id);
+    }
+    return ids;
   }
 
   async ownsLinks(creatorId: string, options: WriteOptions): Promise<boolean> {

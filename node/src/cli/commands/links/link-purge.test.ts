@@ -47,7 +47,7 @@ test('erasing an owner asks first, and shows its progress', async () => {
     const page = await purge(query, options);
     if (query.dryRun === true || query.cursor !== undefined) return page;
     vi.spyOn(performance, 'now').mockImplementation(() => now() + 10_000);
-    return { ...page, nextCursor: 'statistics.' };
+    return { ...page, nextCursor: 'YW5u/statistics.' };
   });
   expect(await erase('y')).toMatchObject({
     exitCode: 0,

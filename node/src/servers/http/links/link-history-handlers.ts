@@ -6,7 +6,7 @@ import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import type { Purged } from '../../../services/links/retention/purge-link.ts';
-import type { ApiKeys } from '../../../services/people/api-keys.ts';
+import type { Owners } from '../../../services/people/owners.ts';
 import type { Handlers } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
 
@@ -14,7 +14,7 @@ const dayMs = 86_400_000;
 
 export function linkHistoryHandlers(
   links: LinksService,
-  apiKeys: ApiKeys,
+  owners: Owners,
   shortUrls: ShortUrls,
 ): Handlers<typeof linkHistoryOperations> {
   const keptUntil = (latest: LinkVersion | undefined): string | undefined => {
@@ -45,9 +45,7 @@ export function linkHistoryHandlers(
       return { warnings: warnings.length === 0 ? undefined : warnings, ...copiesJson(purged) };
     },
     purgeLinks: async ({ body }, { options }) => {
-      const hasKey = async (creatorId: string): Promise<boolean> =>
-        (await apiKeys.listService(options)).some((key) => key.creatorId === creatorId);
-      const purged = await links.purgeMatching(body, { ...options, hasKey });
+      const purged = await links.purgeMatching(body, { ...options, owners });
       const { codes, creatorIds, blockedCodes, nextCursor, warnings } = purged;
       return {
         codes,

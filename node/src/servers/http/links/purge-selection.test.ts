@@ -6,11 +6,13 @@ import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { SystemRandom } from '../../../adapters/system/system-random.ts';
 import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
+import { overviewSeries } from '../../../services/analytics/click-storage/click-series.ts';
 import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
 import { person, recordVisits } from '../../../services/analytics/clicks/testing/click-cluster.ts';
 import { dateOf, storeDailySums } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
 import { retentionOf } from '../../../services/links/fields/link-retention.ts';
 import { newLinksService } from '../../../services/links/links.ts';
+import type { LinksService } from '../../../services/links/links.ts';
 import { ExpiryJanitor } from '../../../services/links/retention/expiry-janitor.ts';
 import { listRecords } from '../../../services/records/records.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
@@ -53,6 +55,29 @@ async function eventsOf(code: string): Promise<string> {
   return JSON.stringify(lists.flatMap(({ events }) => events));
 }
 
+/** Half of a request's remaining time passes whenever it reads the clock, so it handles only one page. */
+function purgeSlowly(): LinksService['purgeMatching'] {
+  return async (query, call) => {
+    const deadlineMs = 2 ** 50;
+    let leftMs = deadlineMs;
+    const clock = { ...dependencies().clock, monotonicMs: () => deadlineMs - (leftMs *= 0.49) };
+    return newLinksService({ ...dependencies(), clock }, policy).purgeMatching(query, { ...call, deadlineMs });
+  };
+}
+
+async function purgeInPages(
+  page: (cursor?: string) => Promise<{ readonly codes: readonly string[]; readonly nextCursor?: string | undefined }>,
+): Promise<readonly string[]> {
+  const all: string[] = [];
+  for (let cursor: string | undefined, pages = 0; pages < 50; pages++) {
+    const { codes, nextCursor } = await page(cursor);
+    all.push(...codes);
+    if (nextCursor === undefined) return all;
+    cursor = nextCursor;
+  }
+  return expect.fail('the purge makes no progress');
+}
+
 describe('an administrator', () => {
   test.each<Selection>([
     { tag },
@@ -66,8 +91,9 @@ describe('an administrator', () => {
     { everything: true },
     { everything: true, allOwners: true },
     { everything: true, creatorId: 'app', tag },
-    { tag, creatorId: 'app', cursor: 'statistics.' },
-    { everything: true, creatorId: 'app', dryRun: true, cursor: 'statistics.' },
+    { tag, creatorId: 'app', cursor: 'YXBw/statistics.' },
+    { everything: true, creatorId: 'bob', cursor: 'YXBw/statistics.' },
+    { everything: true, creatorId: 'app', dryRun: true, cursor: 'YXBw/statistics.' },
   ])('cannot purge %j', async (body) => {
     await create('a', 'app', { externalId: 'order' });
     expect(await statusOf(admin.purgeLinks({ body }))).toBe(422);
@@ -78,6 +104,17 @@ describe('an administrator', () => {
     await applicationKey();
     await create('a');
     expect([await purged({ tag, creatorId: 'app' }), await purged({ tag, creatorId: 'app' })]).toEqual([['a'], []]);
+  });
+
+  test('cannot purge a user ID that nobody has, even with the key of an application', async () => {
+    const app = people.using(await applicationKey('admin'));
+    const { userId } = await people.invite();
+    const customer = `user:${'1'.repeat(24)}`;
+    await app.createLink({ body: { url, code: 'a', creatorId: customer } });
+    await expect(purged({ everything: true, creatorId: `user:${'0'.repeat(24)}` }, app)).rejects.toThrow('spelling');
+    expect(await purged({ everything: true, creatorId: customer }, app)).toEqual(['a']);
+    await admin.setTeam({ name: 'ops', body: {} });
+    for (const creatorId of [`user:${userId}`, 'team:ops']) expect(await purged({ tag, creatorId }, app)).toEqual([]);
   });
 
   test('purges the links of a selected team by default, but names the owner that is erased', async () => {
@@ -114,8 +151,24 @@ test("besides administrators, only an application's own key can purge, and only 
     { everything: true, creatorId: 'app' },
   ])
     expect(await statusOf(purged(body, app))).toBe(403);
-  expect(await purged({ tag }, app)).toEqual(['a']);
+  expect(await purged({ tag, creatorId: 'app' }, app)).toEqual(['a']);
 });
+
+test.each<Selection>([{ tag }, { externalId: 'order' }])(
+  "an editor's purge of %j without an owner fails if it leaves a match of another owner",
+  async (body) => {
+    const app = people.using(await applicationKey('editor'));
+    await create('own', 'app', { externalId: 'order' });
+    await create('unrelated', 'bob', { tags: [] });
+    expect([await purged(body, app), await purged(body, app)]).toEqual([['own'], []]);
+    await app.createLink({ body: { url, code: 'theirs', creatorId: 'acme', tags: [tag], externalId: 'order' } });
+    await expect(purged(body, app)).rejects.toThrow('"acme"');
+    await admin.deleteLink({ code: 'theirs' });
+    await expect(purged({ ...body, dryRun: true }, app)).rejects.toThrow('"acme"');
+    expect(await purged({ ...body, creatorId: 'app' }, app)).toEqual([]);
+    expect(await purged(body, people.using(await applicationKey('member')))).toEqual([]);
+  },
+);
 
 describe.each([
   ['a complete', 1000],
@@ -147,6 +200,15 @@ describe.each([
     }
     expect((await records('linkPurge')).filter((id) => !id.includes('\0'))).toEqual(expected);
     for (const code of expected) expect(await eventsOf(code)).not.toMatch(/secret|order/);
+  });
+
+  test("an editor's purge by tag erases its own links before it names the other owners", async () => {
+    await Promise.all([create('a'), create('b', 'app', { tags: [] }), create('z', 'bob')]);
+    const search = maxLinks === 0 ? undefined : memorySearch(dependencies(), maxLinks);
+    const links = newLinksService({ ...dependencies(), search }, policy);
+    const actor = { name: 'app', creatorId: 'app', isApplication: true };
+    await expect(links.purgeMatching({ tag }, { ...options, actor })).rejects.toThrow('"bob"');
+    expect(await records('linkPurge')).toEqual(['a']);
   });
 });
 
@@ -181,6 +243,52 @@ describe('erasing an owner', () => {
     expect(await total('app')).toBe(1);
     await fold();
     expect(await total('app')).toBe(1);
+  });
+
+  test.each(['listed', 'deleted'])('covers the former creator IDs of a merged person who is %s', async (state) => {
+    const { userId: id } = await people.invite();
+    const { userId: from } = await admin.inviteUser({ body: { email: 'lee@example.com', role: 'member' } });
+    const [creatorId, formerId] = [`user:${id}`, `user:${from}`];
+    await Promise.all([create('moved', formerId), create('gone', formerId), create('bobs', 'bob')]);
+    await create('untagged', formerId, { tags: [] });
+    await visit('gone');
+    for (const code of ['gone', 'untagged']) await admin.deleteLink({ code });
+    await admin.mergeUser({ id, body: { from } });
+    if (state === 'deleted') await admin.deleteUser({ id });
+    expect(await purged({ tag, creatorId })).toEqual(['gone', 'moved']);
+    expect(await admin.purgeLinks({ body: { everything: true, creatorId } })).toMatchObject({
+      codes: ['untagged'],
+      creatorIds: [creatorId, formerId],
+    });
+    await fold();
+    expect((await records('clickRow')).filter((row) => row.startsWith(formerId))).toEqual([]);
+    expect(await records('linkPurge')).toContain(overviewSeries(formerId));
+  });
+
+  test('leaves a former creator ID alone while an application has a key for it', async () => {
+    const { userId: id } = await people.invite();
+    const from = 'news@example.com';
+    const key = await admin.createApiKey({
+      body: { name: 'news', creatorId: from, role: 'member', application: true },
+    });
+    await admin.mergeUser({ id, body: { from } });
+    await people.using(key).createLink({ body: { url } });
+    expect(await admin.purgeLinks({ body: { everything: true, creatorId: `user:${id}` } })).toMatchObject({
+      codes: [],
+      warnings: [expect.stringContaining(from)],
+    });
+  });
+
+  test('keeps its owner after it has erased the last link of an address that also names a person', async () => {
+    const { userId } = await people.invite();
+    const { links } = people.api;
+    await links.create({ url, code: 'imported', creatorId: email }, options);
+    await admin.createSharedReport({ body: { tag, creatorId: `user:${userId}` } });
+    vi.spyOn(links, 'purgeMatching').mockImplementation(purgeSlowly());
+    expect(
+      await purgeInPages(async (cursor) => admin.purgeLinks({ body: { everything: true, creatorId: email, cursor } })),
+    ).toEqual(['imported']);
+    expect((await admin.listSharedReports({})).reports).toHaveLength(1);
   });
 
   test('waits for the clicks that nodes have not committed yet', async () => {
@@ -244,6 +352,30 @@ describe('a discarded link', () => {
     await erase();
     for (const code of ['again', 'recent']) expect(await eventsOf(code)).not.toMatch(/secret|order/);
   });
+
+  test.each(['at level 12', 'while retention is held'])(
+    'is erased by a purge %s, which stores no position',
+    async (when) => {
+      const { shards } = people.api;
+      const old = Array.from({ length: 7 }, (_, i) => `old${i}`);
+      for (const code of [...old, 'live']) await createUsed(code);
+      await createUsed('recent', { tags: [] });
+      for (const code of old) await admin.deleteLink({ code });
+      pass(33);
+      await admin.deleteLink({ code: 'recent' });
+      if (when === 'at level 12') shards.level = 12;
+      else {
+        const clock = { recordedMs: shards.nowMs };
+        vi.spyOn(shards, 'map').mockReturnValue({ ...defined(shards.map(), 'map'), clock });
+        pass(2);
+      }
+      const purge = purgeSlowly();
+      expect(await purgeInPages(async (cursor) => purge({ tag, creatorId: 'app', cursor }, options))).toEqual(['live']);
+      for (const code of old) expect(await eventsOf(code)).not.toMatch(/secret|order/);
+      expect(await eventsOf('recent')).toContain('secret');
+      expect(await records('expiredLinkScan')).toEqual([]);
+    },
+  );
 
   test('leaves the events of the next link with its code alone', async () => {
     const { shards } = people.api;

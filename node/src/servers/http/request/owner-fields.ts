@@ -6,6 +6,7 @@ import type { operations } from '@shortlink/api/resources/all.ts';
 import { isPersonName, mayNamePerson, parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { z } from 'zod';
 import { ownerFilter } from '../../../services/links/fields/owner-filter.ts';
+import { continuesWithOwner } from '../../../services/links/purge-steps.ts';
 import { isBareId } from '../../../services/people/owners.ts';
 import type { Owners, OwnerUse, ResolvedOwner, ResolveOptions } from '../../../services/people/owners.ts';
 import { union } from '../../../services/people/user-record.ts';
@@ -92,7 +93,7 @@ export const bodyOwners: {
   // A repeated import derives its codes from the owner, so it must keep an ID under which it has created links.
   importLinks: (body) => [...field(body, 'defaultCreatorId', 'import'), ...body.links.flatMap(importedOwner)],
   transferLink: transferOwners,
-  purgeLinks: (body) => field(body, 'creatorId', 'filter'),
+  purgeLinks: (body) => (continuesWithOwner(body) ? [] : field(body, 'creatorId', 'filter')),
   createSharedReport: (body) => field(body, 'creatorId', 'filter'),
   updateSharedReport: (body) => field(body, 'creatorId', 'recipient'),
   createWebhook: (body) => field(body, 'creatorId', 'filter'),

@@ -4,7 +4,7 @@
 // name neither an owner nor a destination. Every function can be repeated, on any node, and throws ServiceError.
 import { hasFields, isOptional, isText } from '@shortlink/common/shape.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
-import { isFuture, isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
+import { isFuture, isRetentionHeld, retentionNowMs } from '../../../core/cluster/retention-hold.ts';
 import { decodeFormerDestinations } from '../../../core/links/rows/former-destinations.ts';
 import type { AuditEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { remainingMs } from '../../../ports/deadline.ts';
@@ -34,39 +34,51 @@ const recordsPerPage = 250;
 /** What has become of a deleted link. The events up to `untilRevision` belong to the discarded one. */
 type Fate = { readonly code: string; readonly untilRevision: number } | 'inTrash' | 'skipped';
 
+/** Below `erasureLevel` the position has no stored form, and during a hold it could pass deletions that are not due yet. */
+export function storesPosition({ shards, clock }: ServiceDependencies): boolean {
+  const map = currentMap(shards);
+  return levelOf(map) >= erasureLevel && !isRetentionHeld(map, clock.nowMs());
+}
+
 /**
  * Follows the deletions in the audit log, up to the first whose link is still in the trash or that is more recent than
- * `minAgeMs`. Returns false if half of the time has passed before that.
+ * `minAgeMs`. If half of the time has passed before that, it returns the `position` for the next call, which is empty if
+ * the stored one applies.
  */
-export async function eraseDiscardedEvents(context: Context, minAgeMs: number, options: CallOptions): Promise<boolean> {
-  const { shards, clock } = context;
-  const map = currentMap(shards);
-  if (levelOf(map) < erasureLevel || isRetentionHeld(map, clock.nowMs())) return true;
+export async function eraseDiscardedEvents(
+  context: Context,
+  { minAgeMs = 0, position }: { readonly minAgeMs?: number; readonly position?: string | undefined },
+  options: CallOptions,
+): Promise<string | undefined> {
+  const { clock } = context;
+  const isStored = storesPosition(context);
   const reserveMs = remainingMs(clock, options) / 2;
   const events = new EventService(context, 0);
   const store = newRecordStore(context, positions);
-  let cursor = (await store.get(positionId, linearizable(options)))?.value.after;
+  // A client's position never becomes the stored one, because it could skip deletions.
+  let cursor = (isStored ? undefined : position) ?? (await store.get(positionId, linearizable(options)))?.value.after;
   // Usually the first deletion is still in the trash, so the pages start small.
   for (let limit = 1; ;) {
     const page = await events.list({ types: ['link.deleted'], cursor, limit }, options);
     const fates = await Promise.all(page.events.map(async (event) => fateOf(context, event, minAgeMs, options)));
     const waiting = fates.indexOf('inTrash');
-    if (waiting === 0) return true;
+    if (waiting === 0) return undefined;
     if (waiting > 0) {
       limit = waiting;
       continue;
     }
     const discarded = fates.filter((fate) => typeof fate === 'object');
     const results = await Promise.all(discarded.map(async (link) => eraseEvents(context, link, options)));
-    if (results.includes(false)) return false;
+    if (results.includes(false)) break;
     cursor = page.cursor;
     // An idle cluster writes nothing.
-    if (page.more || page.events.length > 0)
+    if (isStored && (page.more || page.events.length > 0))
       await store.put(positionId, { after: cursor }, { deadlineMs: options.deadlineMs });
-    if (!page.more) return true;
-    if (remainingMs(clock, options) < reserveMs) return false;
+    if (!page.more) return undefined;
+    if (remainingMs(clock, options) < reserveMs) break;
     limit = Math.min(deletionsPerPageMax, 4 * limit);
   }
+  return isStored ? '' : (cursor ?? '');
 }
 
 async function fateOf(
@@ -76,9 +88,9 @@ async function fateOf(
   options: CallOptions,
 ): Promise<Fate> {
   // A deletion under a wrong clock would hold up all later ones until its date.
-  if (isFuture(timeMs, clock.nowMs())) return 'skipped';
-  const ageMs = Math.max(0, clock.nowMs() - timeMs);
-  if (ageMs < minAgeMs) return 'inTrash';
+  const isMisdated = isFuture(timeMs, clock.nowMs());
+  const ageMs = Math.max(0, retentionNowMs(shards.map(), clock.nowMs()) - timeMs);
+  if (ageMs < minAgeMs && !isMisdated) return 'inTrash';
   const [found] = await retryMoved(async () =>
     shards.read(shardOfCode(currentMap(shards), code), [{ type: 'linkHistory', code }], linearizable(options)),
   );
@@ -87,7 +99,7 @@ async function fateOf(
   // Another link has taken the code.
   if (latest.link.createRevision >= revision) return { code, untilRevision: latest.link.createRevision - 1 };
   // The link was restored, and any later deletion has its own event.
-  if (latest.action !== 'deleted' || latest.timeMs > timeMs) return 'skipped';
+  if (latest.action !== 'deleted' || latest.timeMs > timeMs || isMisdated) return 'skipped';
   // A link that was deleted under a longer retention must not hold up the later ones.
   return ageMs < (policy.historyMs ?? Infinity) ? 'inTrash' : { code, untilRevision: Infinity };
 }

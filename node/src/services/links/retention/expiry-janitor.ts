@@ -24,7 +24,7 @@ import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import type { LinkRetention } from '../fields/link-retention.ts';
 import { ColdExpiry } from './cold-expiry.ts';
-import { eraseDiscardedEvents, eraseEvents, eraseFormerDestinations } from './discarded-links.ts';
+import { eraseDiscardedEvents, eraseEvents, eraseFormerDestinations, storesPosition } from './discarded-links.ts';
 
 interface JanitorTools extends ServiceDependencies, JobTools {
   readonly retention: LinkRetention;
@@ -99,7 +99,8 @@ export class ExpiryJanitor {
     const isActive = (): boolean => !this.#jobs.isStopped && !isRetentionHeld(currentMap(shards), clock.nowMs());
     if (firstLed === undefined || firstLed !== shards.map()?.shards[0]?.id) return;
     const context = { ...this.#tools, policy: retention };
-    while (isActive()) if (await eraseDiscardedEvents(context, erasureMinAgeMs, this.#page())) break;
+    while (isActive() && storesPosition(context))
+      if ((await eraseDiscardedEvents(context, { minAgeMs: erasureMinAgeMs }, this.#page())) === undefined) break;
     if (clock.monotonicMs() - this.#destinationsScannedAtMs < destinationScanIntervalMs) return;
     for (let after: string | undefined = ''; after !== undefined;) {
       if (!isActive()) return;
