@@ -145,6 +145,10 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     },
   },
   {
+    step: '`stream read` prints every message',
+    interfaces: ['commands > shortlink > stream read > --limit > default changed from 1000 to 0'],
+  },
+  {
     step: 'The metric `shortlink_node_writable`',
     interfaces: ['metrics > shortlink_node_writable > was removed'],
   },

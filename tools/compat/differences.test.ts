@@ -48,6 +48,7 @@ describe('a value that clients send', () => {
     ['accepts more values', { values: ['a'] }, { values: ['b', 'a'] }],
     ['accepts any value', { values: ['a'] }, {}],
     ['gains an alternative in its pattern', { pattern: '^a$' }, { pattern: '^a$|^b$' }],
+    ['gains a first alternative in its pattern', { pattern: '^a$' }, { pattern: '^$|^a$' }],
     ['loses its pattern', { pattern: 'a' }, {}],
     ['gains an optional field', {}, { parts: { y: text } }],
     ['gains an optional field that has required subfields', {}, { parts: { y: { parts: { z: { required: true } } } } }],

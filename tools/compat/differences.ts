@@ -55,9 +55,10 @@ function narrowed(released: Entry, today: Entry): string[] {
   ];
 }
 
-/** A pattern that only appends alternatives matches everything that it matched before. */
+/** A pattern that only gains alternatives at its start or end matches everything that it matched before. */
 function includesPattern(today: string | undefined, released: string | undefined): boolean {
-  return today === undefined || (released !== undefined && `${today}|`.startsWith(`${released}|`));
+  if (today === undefined || today === released) return true;
+  return released !== undefined && (today.startsWith(`${released}|`) || today.endsWith(`|${released}`));
 }
 
 /** Describes the changes that allow an output to be absent, or to have a type that clients do not expect. */
