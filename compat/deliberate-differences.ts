@@ -173,4 +173,20 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       },
     ],
   },
+  {
+    step: '`ban add` and `ban remove` send one request',
+    histories: [
+      {
+        pattern:
+          /^reads: listEvents\(.*\) events\[admin\.request (?:(?:PUT|DELETE) \/api\/v1\/bans\/owner\/\S+|POST \/api\/v1\/links:blockMatching)\]: /,
+        after: /banPerson[^;]* via=cli|banPerson.*liftBan[^;]* via=cli/,
+        example: 'invite; banPerson by=address via=cli',
+      },
+      {
+        pattern: /^reads: listEvents\(.*\) events\[\]\.target: "owner:[^"]+@[^"]+" → "owner:user:\w+"$/,
+        after: /banPerson[^;]* by=address/,
+        example: 'invite; banPerson by=address via=cli',
+      },
+    ],
+  },
 ];

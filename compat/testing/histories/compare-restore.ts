@@ -23,7 +23,7 @@ export const documentedDifferences = [
       /^(?:listWebhooks|getWebhook|getUserIntegrations)\(.*\) (?:webhooks\[\]\.)?(?:status|pauseReason): .*"(?:paused|restored)"/,
   },
   {
-    page: 'docs/people.md',
+    page: 'docs/reference/access-rules.md',
     words: 'a restore each invalidate it',
     pattern: /^previewInvitation\(.*\) status:|\binvitation(?:ExpiresAt|Invalid):/,
   },

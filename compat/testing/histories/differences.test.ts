@@ -11,3 +11,16 @@ test('a longer list does not hide a lost item', () => {
   expect(differencesOf(listing('a'), listing('b', 'a'))).toEqual(['list(root) keys.length: 1 → 2 (more)']);
   expect(differencesOf(listing('a'), listing('b', 'c'))).toEqual(['list(root) keys.length: 1 → 2 (others)']);
 });
+
+test('a missing event hides neither a change of a later one nor their order', () => {
+  const log = (...events: (readonly [subject: string, actor: string])[]): readonly Result[] => {
+    const body = { events: events.map(([subject, actor]) => ({ type: 'request', subject, actor })) };
+    return [{ route: 'list', subject: 'root', status: 200, isAccepted: true, warning: '', headers: {}, body }];
+  };
+  const before = log(['a', 'ann'], ['b', 'ann'], ['c', 'ann']);
+  expect(differencesOf(before, log(['b', 'ann'], ['c', 'bob']))).toEqual([
+    'list(root) events[request a]: 1 → 0',
+    'list(root) events[].actor: "ann" → "bob"',
+  ]);
+  expect(differencesOf(before, log(['c', 'ann'], ['b', 'ann']))).toContain('list(root) events[].subject: "b" → "c"');
+});

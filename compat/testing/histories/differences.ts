@@ -32,11 +32,28 @@ function directionOf(before: readonly unknown[], after: readonly unknown[]): str
   return before.every((item) => kept.has(identityOf(item))) ? 'more' : 'others';
 }
 
+/** Names each kind of event whose number has changed, and compares the others in order, so that it hides none of them. */
+function compareEvents(before: readonly unknown[], after: readonly unknown[]): readonly string[] {
+  const kindOf = (event: unknown): string =>
+    isObject(event) ? `${String(event['type'])} ${String(event['subject'])}` : '';
+  const [older, newer] = [Map.groupBy(before, kindOf), Map.groupBy(after, kindOf)];
+  const changed = [...new Set([...older.keys(), ...newer.keys()])].filter(
+    (kind) => older.get(kind)?.length !== newer.get(kind)?.length,
+  );
+  const isKept = (event: unknown): boolean => !changed.includes(kindOf(event));
+  const kept = after.filter(isKept);
+  return [
+    ...changed.map((kind) => `events[${kind}]: ${older.get(kind)?.length ?? 0} → ${newer.get(kind)?.length ?? 0}`),
+    ...before.filter(isKept).flatMap((event, i) => compare('events[]', event, kept[i])),
+  ];
+}
+
 /** An added field is no difference, but an added item of a list is. */
 function compare(path: string, before: unknown, after: unknown): readonly string[] {
   if (before === undefined && omittedIfEmpty.test(path)) return compare(path, [], after ?? []);
   if (before === after || before === undefined) return [];
   if (Array.isArray(before) && Array.isArray(after)) {
+    if (path === 'events') return compareEvents(before, after);
     if (before.length !== after.length)
       return [`${path}.length: ${before.length} → ${after.length} (${directionOf(before, after)})`];
     return before.flatMap((item, i) => compare(`${path}[]`, item, after[i]));

@@ -22,6 +22,7 @@ export const riskyHistories: readonly string[] = [
 /** Every step of these histories must be accepted. */
 export const regressions: readonly string[] = [
   'importForPerson; invite',
+  'invite; importForPerson by=address',
   'createLink; addDomain; createLink domain=a.example; removeDomain',
   'invite role=admin; keyForPerson role=admin; changeRole role=viewer; changeRole role=admin; disable; readmit',
   'singleSignOn role=admin; keyForPerson by=address role=admin; singleSignOn role=member',

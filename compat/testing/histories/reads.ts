@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Calls every read operation of the API's table, with every link, domain, person, key and webhook of a history.
 import { routes } from '@shortlink/client/api-routes.gen.ts';
+import { listMaxEvents } from '@shortlink/common/admin/audit-events.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import type { Operation } from '../../../api/src/operation.ts';
@@ -20,6 +21,7 @@ const widest: Readonly<Record<string, object>> = {
   listTags: { status: linkStatuses },
   listCreators: { status: linkStatuses },
   listTrash: { includeRetained: true },
+  listEvents: { limit: listMaxEvents },
   listAttention: { view: 'all' },
   getClicks: { currentLinks: false, includeImported: true },
   exportClicks: { currentLinks: false },

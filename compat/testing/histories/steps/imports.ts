@@ -9,6 +9,7 @@ import { root } from '../connection.ts';
 import { print } from '../model/check-links.ts';
 import { tag } from '../model/links.ts';
 import type { Link } from '../model/links.ts';
+import { ownerIdOf } from '../model/people.ts';
 import type { Steps, Turn } from '../turn.ts';
 import { chooseCode, chooseDestination } from './links.ts';
 import { addressOf, ownerNames } from './names.ts';
@@ -111,7 +112,12 @@ async function importForPerson(turn: Turn): Promise<void> {
   const links = [{ code, url: chooseDestination(turn, code), creatorId, tags: [tag] }];
   const { warning } = await turn.send({ importLinks: { body: { links } } });
   if (!people.owners.has(creatorId)) people.owners.set(creatorId, human);
-  if (creatorId.startsWith('user:') || warning === '') turn.intent.recipient = entry;
+  // An import keeps an address as a literal creator ID.
+  const isForPerson =
+    entry !== undefined && creatorId === address
+      ? address === ownerIdOf(entry)
+      : creatorId.startsWith('user:') || warning === '';
+  if (isForPerson) turn.intent.recipient = entry;
 }
 
 /** Catches up with another system, whose file names a link by its code or external ID, and has changed or removed it. */
