@@ -10,7 +10,7 @@ import { get } from './api-requests.ts';
 import { backupEnv, backupName } from './backup.ts';
 import { clusterOf, idOf, makeLeader, post } from './leaders.ts';
 import { raiseLevel } from './levels.ts';
-import { authEnv, openVolumes } from './open-volumes.ts';
+import { authEnv, prepareVolumes } from './open-volumes.ts';
 import { send } from './questions.ts';
 import type { Query, SignInUrls } from './questions.ts';
 import { admitsGuests } from './recorded-volumes.ts';
@@ -242,9 +242,11 @@ export async function killWhileJoint(location: ClusterLocation): Promise<readonl
     // A long election timeout keeps the leader from stepping down while the other nodes are paused.
     writeFileSync(config, `${text}raft:\n  electionTicks: 40\n`);
   }
-  const cluster = await openVolumes({ ...location, nodes: nodeCount }, Date.now());
+  // Without their object store, the nodes never report that they are ready.
+  const cluster = TestCluster.launch(prepareVolumes({ ...location, nodes: nodeCount }, Date.now()));
   try {
     const { nodes } = cluster;
+    for (const node of nodes) await eventually(`${node.name} to know its leaders`, knowsLeaders(node), chunkTimeoutMs);
     const queries = await writeTokens(cluster.node(0));
     const { leader, shard } = await leadBoth(nodes);
     const others = nodes.filter((node) => node !== leader && node.index !== leaving);
@@ -279,6 +281,15 @@ async function leadBoth(nodes: readonly TestNode[]): Promise<{ readonly leader: 
   if (choice === undefined || leader === undefined) throw new Error(`no shard has a replica on node${leaving}`);
   await makeLeader(leader, [choice.shard]);
   return { leader, shard: choice.shard };
+}
+
+function knowsLeaders(node: TestNode): () => Promise<boolean> {
+  return async () => {
+    const view = await clusterOf(node).catch(() => undefined);
+    if (view === undefined || view.ring === null) return false;
+    const own = view.shards.filter(({ id }) => view.replicas.some(({ shard }) => shard === id));
+    return own.every(({ leaderNodeId }) => leaderNodeId !== null);
+  };
 }
 
 function nodeAt(nodes: readonly TestNode[], index: number): TestNode {

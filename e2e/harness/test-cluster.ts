@@ -85,9 +85,14 @@ export class TestCluster implements AsyncDisposable {
 
   /** Runs `shortlink node` on each existing volume, and resolves when every node accepts writes. */
   static async open(existing: ExistingCluster): Promise<TestCluster> {
+    return TestCluster.launch(existing).#awaitStart();
+  }
+
+  /** Like `open`, but does not wait for the nodes. */
+  static launch(existing: ExistingCluster): TestCluster {
     const cluster = new TestCluster(existing);
     for (const node of cluster.nodes) node.start();
-    return cluster.#awaitStart();
+    return cluster;
   }
 
   node(index: number): TestNode {
