@@ -40,7 +40,7 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     histories: [
       {
         pattern: /^singleSignOn: (?:getSession\(.*\) userId|.* status): /,
-        after: /changeProvider|banPerson|disable/,
+        after: /changeProvider|banPerson|disable|deactivate/,
         diverges: true,
         example: 'singleSignOn; changeProvider; singleSignOn',
       },

@@ -115,6 +115,6 @@ export const oidcOptions = {
     min: 1,
     max: 3650,
     unit: 'days',
-    help: 'Personal keys are suspended this long after their owner’s last sign-in.',
+    help: 'Personal keys are suspended this long after their owner’s last sign-in. A longer period applies from the next sign-in.',
   },
 } as const satisfies NodeOptionTable;

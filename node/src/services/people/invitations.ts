@@ -21,7 +21,7 @@ import { hasPeopleLevel } from './people-level.ts';
 import { describePerson, listedAt, nextIdAt, requirePerson } from './people.ts';
 import type { NewSession } from './sessions.ts';
 import { personSuspension } from './suspensions.ts';
-import { deleteSessions } from './user-lifecycle.ts';
+import { deleteSessions, endInvalidInvitations } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, noAccount, principalIdsOf, union } from './user-record.ts';
 import type { Invitation, Invited, StoredUser } from './user-record.ts';
@@ -98,10 +98,10 @@ export class Invitations {
     const people = await listedAt(stores, [address], options);
     const user = { ...stores.users.newInvited(id, address, name ?? address, role), creatorId };
     await stores.teams.requireAll(teams, options);
+    const leaver = people.find((one) => !isEnabled(one) && !stores.users.hasUnverifiedAddress(one));
+    if (leaver !== undefined) throw noAccess(leaver, stores.users.hasFormerAccount(leaver));
     await this.#requireNoProviderUser(user, options);
     const existing = people.find((one) => one.id !== stores.users.idOf(one));
-    if (existing !== undefined && !isEnabled(existing))
-      throw noAccess(existing, stores.users.hasFormerAccount(existing));
     const stored = existing ?? (await stores.users.add(user, options));
     // The random epoch shows whether this request created the user.
     if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)
@@ -127,6 +127,7 @@ export class Invitations {
     if (!isReturning) invitedPart(user);
     if (!isEnabled(user)) throw noAccess(user, stores.users.hasFormerAccount(user));
     await this.#requireNoProviderUser(user, options);
+    if ((role ?? user.invited?.role) === 'admin') await endInvalidInvitations(stores, user, options);
     if (isReturning) await this.#leaveProvider(user, role, options);
     else if (role !== undefined && stores.users.roleOf(user) === undefined) await this.assign(user, { role }, options);
     await inheritReports(stores, user, options);
@@ -146,7 +147,8 @@ export class Invitations {
   }
 
   /** Changes what the provider would otherwise decide. A former provider no longer decides the address. */
-  async assign({ id }: User, { name, role, email }: Changes, options: WriteOptions): Promise<User> {
+  async assign(person: User, { name, role, email }: Changes, options: WriteOptions): Promise<User> {
+    const { id } = person;
     const { users } = this.#stores;
     const address = email === undefined ? undefined : normalAddress(email);
     const listed = await listedAt(this.#stores, [address], options);
@@ -155,6 +157,7 @@ export class Invitations {
       const message = `the address ${address} already belongs to ${describePerson(other)}; merge the two if they are one person`;
       throw new ServiceError('conflict', message, { field: 'email' });
     }
+    if (role === 'admin') await endInvalidInvitations(this.#stores, person, options);
     return users.modify(id, options, (user = userNotFound(id)) => {
       const invited = users.isProviderGone(user) && role === undefined ? undefined : invitedPart(user);
       return {
@@ -321,7 +324,7 @@ export class Invitations {
     const other = (await listedAt(this.#stores, [email], options)).find(
       (user) => !user.invited && !users.hasUnverifiedAddress(user) && users.externalIdOf(user) !== undefined,
     );
-    if (other !== undefined) throw other.disabled ? noAccess(other) : usesProvider(other);
+    if (other !== undefined) throw isEnabled(other) ? usesProvider(other) : noAccess(other);
   }
 
   #requireEnabled(): void {
@@ -354,11 +357,9 @@ function usesProvider({ name, email = name }: StoredUser): ServiceError {
   );
 }
 
-function noAccess({ name, email = name, invited, disabled }: StoredUser, hasFormerAccount = false): ServiceError {
+function noAccess({ name, email = name, disabled }: StoredUser, hasFormerAccount = false): ServiceError {
   const state =
-    invited && !disabled && !hasFormerAccount
-      ? 'deactivated; reactivate them at the identity provider'
-      : 'disabled; enable them';
+    !disabled && !hasFormerAccount ? 'deactivated; reactivate them at the identity provider' : 'disabled; enable them';
   return new ServiceError(
     'preconditionFailed',
     `${name} is ${state} if they have returned, or delete them if ${email} now belongs to someone else`,

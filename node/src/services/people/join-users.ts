@@ -13,7 +13,7 @@ import type { WriteOptions } from '../shared/dependencies.ts';
 import { isEnabled } from './directory.ts';
 import { rememberedKeysMax } from './held-keys.ts';
 import { describePerson } from './people.ts';
-import { deleteSessions, disableUser } from './user-lifecycle.ts';
+import { deleteSessions, disableUser, endInvalidInvitations } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, hasOnlyKeys, idsOf, isLive, ownerIdsOf, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
@@ -71,6 +71,7 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
     isEmailUnverified,
     groups,
     lastSignInAtMs,
+    keysLapseAtMs: lead.keysLapseAtMs,
     suspendedAtMs: lead.suspendedAtMs,
     invited: invited && {
       ...invited,
@@ -101,6 +102,7 @@ export async function joinUsers(stores: UserStores, target: User, source: User, 
       `${describePerson(user)} is being merged into user ${id}; repeat that merge first`,
     );
   };
+  for (const user of [target, source]) await endInvalidInvitations(stores, user, options);
   const reserved = await users.modify(source.id, options, (user = userNotFound(source.id)) => {
     checkFree(user);
     return { ...user, mergedInto: target.id };

@@ -18,6 +18,7 @@ import type { DetachStores } from './held-keys.ts';
 import { hasPeopleLevel } from './people-level.ts';
 import { addressIn, isLive } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
+import { userNotFound } from './users.ts';
 
 const roundIntervalMs = 1000;
 const waitIntervalMs = 5000;
@@ -69,6 +70,8 @@ export async function migrateKeys(stores: DetachStores, newCall: () => WriteOpti
   const hasProviderAdmin = people.some((user) => !user.invited && isEnabled(user) && users.roleOf(user) === 'admin');
   if (hasProviderAdmin) await users.dismissStandIns(newCall());
   if (!(await users.signInOptions.areShared(newCall()))) return false;
+  for (const { id } of people.filter((user) => users.withKeyLapse(user) !== user))
+    await users.modify(id, newCall(), (user = userNotFound(id)) => users.withKeyLapse(user));
   for (const { id, invited, isDeactivated } of people)
     if (invited && isDeactivated && invited.issuer === undefined)
       await users.linkGuest(id, invited.externalId, newCall());

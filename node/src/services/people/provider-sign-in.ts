@@ -5,15 +5,16 @@ import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import { bannedValues } from '../links/write/restrictions.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
+import { isEnabled } from './directory.ts';
 import { inheritReports, vacateId } from './held-keys.ts';
 import type { DetachStores } from './held-keys.ts';
 import { listedAt } from './people.ts';
 import type { ScimUsers } from './scim-users.ts';
 import type { NewSession } from './sessions.ts';
-import { deleteSessions, revokeLeftovers } from './user-lifecycle.ts';
+import { deleteSessions, endInvalidInvitations, revokeLeftovers, suspendUser } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import type { Profile, SignInProfile } from './user-policy.ts';
-import { hasOnlyKeys } from './user-record.ts';
+import { addressIn, hasOnlyKeys } from './user-record.ts';
 import type { User } from './users.ts';
 
 type SignInStores = UserStores & DetachStores & { readonly scimUsers: ScimUsers };
@@ -31,24 +32,27 @@ export async function signIn(
   const role = users.roleOf(profile);
   const hasRole = role !== undefined;
   const known = await users.withAccount(profile, { deadlineMs });
-  const earlier = hasRole && known === undefined ? await earlierPeople(stores, profile, { deadlineMs }) : [];
+  if (await users.isDeactivated(profile, { deadlineMs }))
+    throw new SignInError(
+      'denied',
+      'The provider has deactivated your account for this service.',
+      'Ask an administrator to assign you to this application at the provider.',
+      known && `${userPrefix}${known.id}`,
+    );
+  const earlier = hasRole || known ? await earlierPeople(stores, known, profile, { deadlineMs }) : [];
   const person = known ?? (await continuedOf(stores, earlier, profile, { deadlineMs }));
   const id = person?.id ?? users.idOf(profile);
   const name = `${userPrefix}${id}`;
   const options = { deadlineMs, actor: { name } };
   const isKnown = person !== undefined;
-  if (await users.isDeactivated(profile, options))
-    throw new SignInError(
-      'denied',
-      'The provider has deactivated your account for this service.',
-      'Ask an administrator to assign you to this application at the provider.',
-      isKnown ? name : undefined,
-    );
+  // A person is continued only if nobody at the address is banned.
+  if (earlier.length > 0 && person === known)
+    await stores.bans.extendToOwner(earlier.map(creatorIdOf), person ? creatorIdOf(person) : name, options);
   if (hasRole && !isKnown) {
-    if (earlier.length > 0) await stores.bans.extendToOwner(earlier.map(creatorIdOf), name, options);
     await revokeLeftovers(stores, id, options);
     await vacateId(stores, id, options);
   }
+  if (person !== undefined && role === 'admin') await endInvalidInvitations(stores, person, options);
   if (person !== undefined) await leaveFormerAccess(stores, person, profile, options);
   const keepKnown = fallbackTo(stores, known, profile);
   // A known user is updated even without a role, so that their keys lose access too. Strangers leave no record.
@@ -71,31 +75,35 @@ async function leaveFormerAccess(
   const isMoving = person.invited !== undefined || users.isProviderGone(person);
   if (isMoving) {
     if (users.roleOf(profile) === undefined) throw noRole(profile, name);
-    if (person.disabled || person.isDeactivated) throw disabledAccount(name);
+    if (!isEnabled(person)) throw disabledAccount(name);
     await inheritReports(stores, person, options);
   }
   if (isMoving || users.roleOf(person) === undefined) await deleteSessions(stores, person, options);
 }
 
 /**
- * Returns the people at the address of a new account, which is denied if one of them is disabled. An address that is
- * reported as unverified may be anyone's, and has no such effect.
+ * Returns the other people at an address with which an account signs in for the first time. The account is denied if one
+ * of them is disabled or deactivated. An address that is reported as unverified may be anyone's, and has no such effect.
  */
 async function earlierPeople(
   stores: UserStores,
+  known: User | undefined,
   { email, isEmailUnverified }: Profile,
   options: WriteOptions,
 ): Promise<readonly User[]> {
   const { users } = stores;
-  const listed = isEmailUnverified === true ? [] : await listedAt(stores, [email], options);
-  const people = listed.filter((user) => !users.hasUnverifiedAddress(user));
-  if (people.some((user) => user.disabled || (user.isDeactivated && users.hasFormerAccount(user))))
-    throw new SignInError(
-      'denied',
-      'An earlier account with your address is disabled.',
-      'An administrator can enable it on the People screen, or delete it if it belonged to someone else.',
-    );
-  return people;
+  const hadAddress = known && !users.hasUnverifiedAddress(known) && addressIn(known.email) === addressIn(email);
+  if (isEmailUnverified === true || hadAddress === true) return [];
+  const listed = await listedAt(stores, [email], options);
+  const people = listed.filter((user) => user.id !== known?.id && !users.hasUnverifiedAddress(user));
+  if (people.every(isEnabled)) return people;
+  if (known !== undefined) await suspendUser(stores, known, options);
+  throw new SignInError(
+    'denied',
+    'An earlier account with your address is disabled.',
+    'An administrator can enable it on the People screen, or delete it if it is no longer used.',
+    known && `${userPrefix}${known.id}`,
+  );
 }
 
 /**

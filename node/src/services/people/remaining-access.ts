@@ -7,6 +7,7 @@ import { teamNameOf } from '@shortlink/common/people/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { WebhookStatus } from '../admin/webhooks/webhooks.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
+import { ifAvailable } from '../shared/if-available.ts';
 import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, isEnabled } from './directory.ts';
 import type { Belongings, PeopleStores } from './directory.ts';
@@ -15,7 +16,7 @@ import type { IntegrationServices } from './integrations.ts';
 import { describePerson } from './people.ts';
 import { readOwnGrant } from './role-limits.ts';
 import { isMember } from './teams.ts';
-import type { Team } from './teams.ts';
+import type { Team, Teams } from './teams.ts';
 import { isLive } from './user-record.ts';
 import type { User } from './users.ts';
 
@@ -24,6 +25,8 @@ export interface RemainingAccess {
   readonly id: string;
   readonly message: string;
 }
+
+type Stores = PeopleStores & { readonly teams: Teams };
 
 /** What a user or a key acts as. */
 interface Access extends Pick<ApiKey, 'creatorId' | 'role' | 'grants'> {
@@ -71,7 +74,7 @@ export const withdrawals = {
 
 /** Returns what a person, their probable duplicates, and their keys and webhooks keep. @throws ServiceError */
 export async function remainingAccess(
-  stores: PeopleStores & Pick<IntegrationServices, 'webhooks'>,
+  stores: Stores & Pick<IntegrationServices, 'webhooks'>,
   user: User,
   withdrawn: readonly Withdrawal[],
   options: WriteOptions,
@@ -88,7 +91,7 @@ export async function remainingAccess(
     const matches = { people: [user, ...duplicates], keys: withdrawal.isByCreator ? [...keys, ...serviceKeys] : [] };
     return keptBy(stores, matches, withdrawal, user.id);
   });
-  if (isOfRole) kept.push(...excessOf(stores, user, belongings, webhooks ?? []));
+  if (isOfRole) kept.push(...(await excessOf(stores, user, belongings, webhooks ?? [])));
   const message = `the keys and webhooks of ${describePerson(user)} could not be listed; see shortlink user integrations`;
   return all && webhooks ? kept : [...kept, { kind: 'user', id: user.id, message }];
 }
@@ -97,15 +100,25 @@ export async function remainingAccess(
  * Returns the keys and webhooks that a person has set up, and that have more access than the person has now. The person may
  * still know a key's token, or control a webhook's receiver.
  */
-export function excessOf(
-  { users }: PeopleStores,
+export async function excessOf(
+  { users, teams }: Stores,
   user: User,
-  { serviceKeys, authors }: Belongings,
+  { serviceKeys, authors, creatorIds }: Belongings,
   webhooks: readonly Pick<WebhookStatus, 'id' | 'authors'>[],
-): readonly RemainingAccess[] {
+): Promise<readonly RemainingAccess[]> {
   const role = isEnabled(user) ? users.roleOf(user) : undefined;
   if (role === 'admin') return [];
-  const { isKeptBy } = role === undefined ? withdrawals.everything() : withdrawals.beyondRole(role);
+  const exceeds = async (key: ApiKey): Promise<boolean> => {
+    if (role === undefined || withdrawals.beyondRole(role).isKeptBy({ ...key, groups: [] })) return true;
+    // The person must also reach the links of the key's owner: through their role, as that owner, or as its member.
+    const roleForAnyOwner = key.role !== 'custom' && includesRole(key.role, 'member') ? 'editor' : 'viewer';
+    if (includesRole(role, roleForAnyOwner) || creatorIds.includes(key.creatorId)) return false;
+    const team = teamNameOf(key.creatorId);
+    if (team === undefined) return true;
+    await ifAvailable(teams.load(team));
+    return !teams.has(team, { creatorId: creatorIdOf(user), groups: user.groups });
+  };
+  const isExcess = await Promise.all(serviceKeys.map(exceeds));
   const creator = isLive(user) ? describePerson(user) : `the deleted person ${creatorIdOf(user)}`;
   const item = (kind: 'apiKey' | 'webhook', id: string, label: string): RemainingAccess => ({
     kind,
@@ -114,7 +127,7 @@ export function excessOf(
   });
   return [
     ...serviceKeys
-      .filter((key) => isKeptBy({ ...key, groups: [] }))
+      .filter((_, i) => isExcess[i])
       .map(({ id, name }) => item('apiKey', id, `the API key ${name} (${id})`)),
     ...webhooksBy(authors, webhooks).map(({ id }) => item('webhook', id, `the webhook ${id}`)),
   ];

@@ -12,12 +12,13 @@ import type { RecordStore, StoredRecord } from '../records/records.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { newId } from '../shared/secrets.ts';
+import type { PeopleStores } from './directory.ts';
 import { hasPeopleLevel } from './people-level.ts';
 import type { ScimRecord, ScimUsers } from './scim-users.ts';
 import type { Sessions } from './sessions.ts';
-import { deleteSessions } from './user-lifecycle.ts';
+import { suspendUser } from './user-lifecycle.ts';
 import { isInGroup } from './user-policy.ts';
-import type { User, Users } from './users.ts';
+import type { User } from './users.ts';
 
 export interface GroupAttributes {
   readonly displayName: string;
@@ -35,8 +36,7 @@ interface Group extends ScimRecord<GroupAttributes> {
   readonly members?: readonly string[] | undefined;
 }
 
-interface Stores {
-  readonly users: Users;
+interface Stores extends PeopleStores {
   readonly scimUsers: ScimUsers;
   readonly sessions: Sessions;
 }
@@ -134,8 +134,7 @@ export class ScimGroups {
       const accountId = accountIds.get(users.externalIdOf(user));
       if (accountId === undefined || kept.has(memberOf(accountId))) continue;
       if (!removed.has(memberOf(accountId)) && !(isReplaced && hasGroup(user, attributes))) continue;
-      await users.suspend(user.id, options);
-      await deleteSessions(this.#stores, user, options);
+      await suspendUser(this.#stores, user, options);
     }
   }
 

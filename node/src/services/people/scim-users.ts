@@ -19,7 +19,7 @@ import { hashOf } from '../shared/secrets.ts';
 import type { Deactivation } from './deactivations.ts';
 import { belongingsOf, isEnabled } from './directory.ts';
 import { listedAt } from './people.ts';
-import { deactivate, reactivate, readmit } from './user-lifecycle.ts';
+import { deactivate, reactivate } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, union } from './user-record.ts';
 import type { StoredUser } from './user-record.ts';
@@ -213,8 +213,6 @@ export class ScimUsers {
     const { externalId, addresses } = identity;
     if (active) {
       await reactivate(this.#stores, externalId, options);
-      for (const user of await listedAt(this.#stores, addresses, options))
-        if (this.#isFormerLeaver(identity, user)) await readmit(this.#stores, user, options);
       return [];
     }
     const matched = await deactivate(this.#stores, externalId, addresses, options);
@@ -249,14 +247,8 @@ export class ScimUsers {
     people: readonly User[],
     options: CallOptions,
   ): Promise<boolean> {
-    if (deactivation === undefined) return !people.some((user) => this.#isFormerLeaver(identity, user));
-    return deactivation.isUnaudited === true || (await this.#unmatchedUser(identity, people, options)) !== undefined;
-  }
-
-  /** Whether the account has deactivated this user at its address before `oidc.issuer` changed. */
-  #isFormerLeaver({ externalId }: Identity, user: User): boolean {
-    const { users } = this.#stores;
-    return user.isDeactivated && users.hasFormerAccount(user) && users.accountOf(user).externalId === externalId;
+    if (deactivation === undefined || deactivation.isUnaudited === true) return true;
+    return (await this.#unmatchedUser(identity, people, options)) !== undefined;
   }
 
   async #unmatchedUser(

@@ -20,12 +20,15 @@ export function personSuspension(users: Users, user: User): string | undefined {
   if (users.roleOf(user) !== undefined) return undefined;
   if (users.isProviderGone(user)) return `the identity provider of ${name} is no longer configured`;
   if (invited === undefined)
-    return suspendedAtMs === undefined
-      ? `the identity provider gives ${name} no role`
-      : `${name} has been signed out, and must sign in to the console again`;
+    return suspendedAtMs === undefined ? `the identity provider gives ${name} no role` : mustSignIn(name);
   return users.allowsInvitations || user.isStandIn === true
     ? `${name} must sign in with a new invitation`
     : `invitations are off, so ${name} must use single sign-on, unless an administrator sets auth.invitations=true and invites them again`;
+}
+
+/** The cause is not stored. */
+function mustSignIn(name: string): string {
+  return `${name} must sign in to the console again, after an absence of oidc.keyGraceDays, a forced sign-out, a removal from a SCIM group, or a change of provider or address`;
 }
 
 /** Loads what `keySuspension` needs into the caches. @throws ServiceError */
@@ -58,8 +61,7 @@ export function keySuspension(
   function causeOf(holder: User): string | undefined {
     const suspension = personSuspension(users, holder);
     if (suspension !== undefined) return suspension;
-    if (!ignoresAbsence && users.keysValidUntilMs(holder) === undefined)
-      return `${holder.name} has not signed in to the console within oidc.keyGraceDays, and must do so again`;
+    if (!ignoresAbsence && users.keysValidUntilMs(holder) === undefined) return mustSignIn(holder.name);
     const team = key.userId === undefined ? undefined : teamNameOf(key.creatorId);
     const isMember = team === undefined || teams.has(team, { creatorId: creatorIdOf(holder), groups: holder.groups });
     return isMember ? undefined : `${holder.name} is not a member of the team ${team}`;

@@ -31,10 +31,11 @@ export async function disableUser(
 ): Promise<{ readonly user: User; readonly revokedKeys: readonly ApiKey[] }> {
   const user = await stores.users.setDisabled(id, true, options);
   const revokedKeys = await revokeCredentials(stores, user, options);
-  await stores.users.endInvitationsIfAvailable(user, options);
+  await stores.users.endInvitationsIfAvailable(principalIdsOf(user), options);
   return { user, revokedKeys };
 }
 
+/** Also undoes the deactivation by a former provider. */
 export async function enableUser(stores: UserStores, user: User, options: WriteOptions): Promise<User> {
   const { users } = stores;
   if (user.isDeactivated && !users.hasFormerAccount(user))
@@ -43,19 +44,45 @@ export async function enableUser(stores: UserStores, user: User, options: WriteO
       `the identity provider has deactivated user ${user.id}; reactivate them there`,
     );
   if (isEnabled(user)) return user;
-  await readmit(stores, user, options);
+  await revokeAll(stores, user, options);
+  await users.endInvitationsBy(principalIdsOf(user), options);
+  if (user.isDeactivated) {
+    if (user.invited === undefined) await users.deactivations.remove(users.accountOf(user), options);
+    else await users.linkGuest(user.id, undefined, options);
+    users.recordDeactivation([user], false, options);
+  }
   return users.setDisabled(user.id, false, options);
 }
 
-/** Repeats the revocations, and undoes the deactivation by a former provider. */
-export async function readmit(stores: UserStores, user: StoredUser, options: WriteOptions): Promise<void> {
+/** Withdraws a user's access until their next sign-in. */
+export async function suspendUser(
+  stores: PeopleStores & Pick<UserStores, 'sessions'>,
+  user: User,
+  options: WriteOptions,
+): Promise<User> {
   const { users } = stores;
-  await revokeAll(stores, user, options);
-  await users.endInvitationsBy(user, options);
-  if (!users.hasFormerAccount(user) || !(await users.isDeactivated(user, options))) return;
-  if (user.invited === undefined) await users.deactivations.remove(users.accountOf(user), options);
-  else await users.linkGuest(user.id, undefined, options);
-  users.recordDeactivation([user], false, options);
+  const suspended = await users.suspend(user.id, options);
+  await deleteSessions(stores, user, options);
+  // An administrator whose suspension cannot be stored yet keeps their role, and so would their invitations.
+  if (users.roleOf(suspended) === 'admin')
+    await users.endInvitationsIfAvailable(await issuerIdsOf(stores, user, options), options);
+  return suspended;
+}
+
+/** Call this before a change that can make the user an administrator, which would revive the invitations that they created. */
+export async function endInvalidInvitations(stores: PeopleStores, user: User, options: WriteOptions): Promise<void> {
+  if (stores.users.roleOf(user) !== 'admin')
+    await stores.users.endInvitationsBy(await issuerIdsOf(stores, user, options), options);
+}
+
+/** Returns the principal IDs of a user and of their keys. */
+async function issuerIdsOf(stores: PeopleStores, user: User, options: WriteOptions): Promise<readonly string[]> {
+  return [...principalIdsOf(user), ...(await keyPrincipalIdsOf(stores, user, options))];
+}
+
+async function keyPrincipalIdsOf(stores: PeopleStores, user: User, options: WriteOptions): Promise<readonly string[]> {
+  const keys = [...(await stores.apiKeys.listPersonal(user, options)), ...(await heldKeysOf(stores, user, options))];
+  return keys.map(principalIdOf);
 }
 
 /**
@@ -82,7 +109,7 @@ export async function deactivate(
   }
   for (const user of matches) {
     await revokeAll(stores, user, options);
-    await users.endInvitationsIfAvailable(user, options);
+    await users.endInvitationsIfAvailable(principalIdsOf(user), options);
   }
   return matches;
 }
@@ -93,7 +120,8 @@ export async function reactivate(stores: UserStores, externalId: string, options
   if (!(await users.deactivations.has({ externalId }, options))) return;
   const matches = await users.withExternalId(externalId, options);
   for (const user of matches) {
-    await readmit(stores, user, options);
+    await revokeAll(stores, user, options);
+    await users.endInvitationsBy(principalIdsOf(user), options);
     if (user.invited !== undefined) await users.linkGuest(user.id, undefined, options);
   }
   await users.deactivations.remove({ externalId }, options);
@@ -115,15 +143,15 @@ export async function revokeLeftovers(stores: PeopleStores, id: string, options:
   await deletePersonalKeys(stores, { id }, options);
   if (!(await stores.users.isTaken(id, options))) return;
   for (const key of await heldKeysOf(stores, { id }, options)) await stores.apiKeys.revoke(key.id, options);
-  await stores.users.endInvitationsBy({ id }, options);
+  await stores.users.endInvitationsBy(principalIdsOf({ id }), options);
 }
 
 /** Revokes a user's unused URL and all sessions, including those that their keys opened. */
 export async function signOutEverywhere(stores: UserStores, user: User, options: WriteOptions): Promise<void> {
   await stores.users.signOut(user.id, options);
   await deleteSessions(stores, user, options);
-  const keys = [...(await stores.apiKeys.listPersonal(user, options)), ...(await heldKeysOf(stores, user, options))];
-  await Promise.all(keys.map(async (key) => stores.sessions.deleteAll(principalIdOf(key), options)));
+  const keyIds = await keyPrincipalIdsOf(stores, user, options);
+  await Promise.all(keyIds.map(async (id) => stores.sessions.deleteAll(id, options)));
 }
 
 export async function deleteSessions(

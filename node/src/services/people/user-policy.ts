@@ -70,12 +70,6 @@ export function keyGraceMs({ keyGraceDays }: UserPolicy): number {
   return keyGraceDays * 24 * 60 * 60_000;
 }
 
-/** Returns when a person's keys are suspended, or undefined if they already are. */
-export function keysValidUntilMs(policy: UserPolicy, lastSignInAtMs: number, nowMs: number): number | undefined {
-  const untilMs = lastSignInAtMs + keyGraceMs(policy);
-  return untilMs > nowMs ? untilMs : undefined;
-}
-
 export function isInDomains(email: string, domains: readonly string[]): boolean {
   return domains.some((domain) => email.toLowerCase().endsWith(`@${domain.replace('@', '').toLowerCase()}`));
 }

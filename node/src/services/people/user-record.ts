@@ -11,7 +11,7 @@ export interface Invitation {
   /** SHA-256 of the token. */
   readonly hash: string;
   readonly expiresAtMs: number;
-  /** The principal that created it. It is emptied once that person has been offboarded. */
+  /** The principal that created it. It is emptied once the invitation is permanently invalid. */
   readonly issuerId: string;
   /** Set if a static token created it, because the token can be replaced under the same ID. */
   readonly issuerProof?: string | undefined;
@@ -43,6 +43,8 @@ export interface StoredUser extends Profile {
   readonly createdAtMs: number;
   /** 0 before the first sign-in. */
   readonly lastSignInAtMs: number;
+  /** The latest end of the grace period that the last single sign-on began. */
+  readonly keysLapseAtMs?: number | undefined;
   /** Set while the user has no access until their next sign-in, whatever the options are. */
   readonly suspendedAtMs?: number | undefined;
   /** Set until the first single sign-on. `issuer` and `subject` are empty until then. */
@@ -97,6 +99,7 @@ export const isUser = hasFields<StoredUser>({
   disabled: isFlag,
   createdAtMs: isCount,
   lastSignInAtMs: isCount,
+  keysLapseAtMs: isOptional(isCount),
   suspendedAtMs: isOptional(isCount),
   invited: isOptional(isInvited),
   creatorId: isOptional(isText),
@@ -114,7 +117,14 @@ export const isUser = hasFields<StoredUser>({
 export const formerIdsMax = 20;
 
 /** The profile fields of a user who has no account at a provider. */
-export const noAccount = { issuer: '', subject: '', objectId: undefined, isEmailUnverified: undefined, groups: [] };
+export const noAccount = {
+  issuer: '',
+  subject: '',
+  objectId: undefined,
+  isEmailUnverified: undefined,
+  groups: [],
+  keysLapseAtMs: undefined,
+};
 
 export function tombstone(id: string, mergedInto?: string): StoredUser {
   return {

@@ -20,7 +20,7 @@ import { hasPeopleLevel } from './people-level.ts';
 import { RecordCache } from './record-cache.ts';
 import { SignInOptions } from './sign-in-options.ts';
 import { userEvent } from './user-event.ts';
-import { externalIdOf, keyGraceMs, keysValidUntilMs, roleOf } from './user-policy.ts';
+import { externalIdOf, keyGraceMs, roleOf } from './user-policy.ts';
 import type { Profile, SignInProfile, UserPolicy } from './user-policy.ts';
 import {
   addressesOf,
@@ -33,7 +33,6 @@ import {
   isMerged,
   isUser,
   noAccount,
-  principalIdsOf,
   signedOut,
   tombstone,
   union,
@@ -158,19 +157,27 @@ export class Users {
   }
 
   /** The keys of an invited user are never suspended, because no provider can have removed that user unnoticed. */
-  keysValidUntilMs({ lastSignInAtMs, invited }: User): number | undefined {
-    return invited ? Infinity : keysValidUntilMs(this.#policy, lastSignInAtMs, this.#dependencies.clock.nowMs());
+  keysValidUntilMs(user: StoredUser): number | undefined {
+    const untilMs = user.invited ? Infinity : this.#keysLapseAtMs(user);
+    return untilMs > this.#dependencies.clock.nowMs() ? untilMs : undefined;
+  }
+
+  #keysLapseAtMs({ lastSignInAtMs, keysLapseAtMs = Infinity }: StoredUser): number {
+    return Math.min(keysLapseAtMs, Math.floor(lastSignInAtMs + keyGraceMs(this.#policy)));
+  }
+
+  /** Stores the end of the grace period, so that a longer `oidc.keyGraceDays` applies only from the next sign-in. */
+  withKeyLapse(user: StoredUser): StoredUser {
+    if (user.invited !== undefined || !hasPeopleLevel(this.#dependencies)) return user;
+    const keysLapseAtMs = this.#keysLapseAtMs(user);
+    return keysLapseAtMs === user.keysLapseAtMs ? user : { ...user, keysLapseAtMs };
   }
 
   /** Whether the user's keys have been suspended for longer than `oidc.keyGraceDays`, so that the user may have left. */
   async isLongSuspended(user: User, options: WriteOptions): Promise<boolean> {
-    const { suspendedAtMs = Infinity, lastSignInAtMs, invited } = user;
-    const graceMs = keyGraceMs(this.#policy);
-    const sinceMs = Math.min(
-      suspendedAtMs,
-      invited ? await this.#uninvitedAtMs(user, options) : lastSignInAtMs + graceMs,
-    );
-    return this.#dependencies.clock.nowMs() - sinceMs > graceMs;
+    const lapseMs = user.invited ? await this.#uninvitedAtMs(user, options) : this.#keysLapseAtMs(user);
+    const sinceMs = Math.min(user.suspendedAtMs ?? Infinity, lapseMs);
+    return this.#dependencies.clock.nowMs() - sinceMs > keyGraceMs(this.#policy);
   }
 
   /** Returns when the move to the provider ended an invited user's access, or `Infinity` if it has not. */
@@ -261,7 +268,7 @@ export class Users {
         throw new ServiceError('conflict', 'another account has just signed in with the same address');
       const isConfirmed =
         address !== undefined && [verifiedAddress, user && this.confirmedAddressOf(user)].includes(address);
-      return {
+      return this.withKeyLapse({
         ...(user ?? { id, disabled: false, createdAtMs: nowMs }),
         ...noAccount,
         ...profile,
@@ -271,7 +278,7 @@ export class Users {
         invited: undefined,
         suspendedAtMs: undefined,
         lastSignInAtMs: nowMs,
-      };
+      });
     });
   }
 
@@ -308,10 +315,9 @@ export class Users {
     });
   }
 
-  /** Permanently invalidates the unused invitations that a user has created. It reads all users. */
-  async endInvitationsBy(issuer: Pick<StoredUser, 'id' | 'formerIds'>, options: WriteOptions): Promise<void> {
-    const isTheirs = ({ invited }: StoredUser): boolean =>
-      principalIdsOf(issuer).some((id) => id === invited?.invitation?.issuerId);
+  /** Permanently invalidates the unused invitations that these principals have created. It reads all users. */
+  async endInvitationsBy(issuerIds: readonly string[], options: WriteOptions): Promise<void> {
+    const isTheirs = ({ invited }: StoredUser): boolean => issuerIds.some((id) => id === invited?.invitation?.issuerId);
     for (const { id } of (await this.#store.all(options)).filter(({ value }) => isTheirs(value)))
       await this.modify(id, options, (user = userNotFound(id)) =>
         user.invited?.invitation && isTheirs(user)
@@ -321,8 +327,8 @@ export class Users {
   }
 
   /** An unavailable shard must not fail an offboarding. The invitations are suspended, and readmission ends them first. */
-  async endInvitationsIfAvailable(issuer: StoredUser, options: WriteOptions): Promise<void> {
-    await ifAvailable(this.endInvitationsBy(issuer, shortened(this.#dependencies.clock, options, { share: 0.25 })));
+  async endInvitationsIfAvailable(issuerIds: readonly string[], options: WriteOptions): Promise<void> {
+    await ifAvailable(this.endInvitationsBy(issuerIds, shortened(this.#dependencies.clock, options, { share: 0.25 })));
   }
 
   /** Returns all records in ID order. */

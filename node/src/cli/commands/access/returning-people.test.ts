@@ -17,13 +17,14 @@ async function start() {
 }
 
 test.for(['single sign-on', 'an invitation'])(
-  'a rehire who had %s is advised to transfer and delete',
+  'a new account beside a leaver who had %s is advised to transfer and delete',
   async (method) => {
     const { api, admin, accept, invite, singleSignOn, run } = await start();
     const former = await (method === 'an invitation' ? accept(await invite()) : singleSignOn());
     const { code } = await former.createLink({ body: { url } });
-    await api.scimUsers.create({ userName: email, externalId: 'ann', active: false }, options);
     const rehire = await singleSignOn({ email_verified: undefined }, 'new');
+    await api.scimUsers.create({ userName: 'new', externalId: 'new' }, options);
+    await api.scimUsers.create({ userName: email, externalId: 'ann', active: false }, options);
     const { err } = await run('user list');
     expect(err).not.toContain('merge');
     const commands = [...err.matchAll(/shortlink ([^,\n]+)/g)].map((match) => String(match[1]));

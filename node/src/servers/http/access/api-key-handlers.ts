@@ -6,7 +6,7 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, looksLikeUser } from '@shortlink/common/people/user-ids.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
-import { apiKeyPrefix } from '../../../services/people/api-keys.ts';
+import { apiKeyPrefix, principalIdOf } from '../../../services/people/api-keys.ts';
 import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/people/api-keys.ts';
 import { detachKey } from '../../../services/people/held-keys.ts';
 import { describePerson } from '../../../services/people/people.ts';
@@ -80,7 +80,13 @@ export function apiKeyHandlers(stores: PeopleServices): Handlers<typeof apiKeyOp
     ) => {
       describeChange(`${apiKeyPrefix}${id}`, { takenOver: takeOver });
       if (takeOver) requireMayTakeOver(principal);
-      let key = application && (await detachKey(stores, await apiKeys.get(id, linearizable(options)), options));
+      const old = await apiKeys.get(id, linearizable(options));
+      // Extending an expired key, or detaching one from a demoted person, must not revive its invitations.
+      if (apiKeys.statusOf(old) === 'expired' || (application && old.role === 'admin')) {
+        const issuers = await authenticator.issuersOf(principalIdOf(old));
+        if (issuers[0]?.scope !== 'admin') await stores.users.endInvitationsBy([principalIdOf(old)], options);
+      }
+      let key = application && (await detachKey(stores, old, options));
       if ((application ?? takeOver) && mayTakeOver(principal))
         key = await apiKeys.reassign(id, { createdBy: options.actor?.name ?? '' }, options);
       if (key === undefined || expiresAt !== undefined || requestsPerMinute !== undefined)

@@ -8,7 +8,7 @@ import { userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { peopleLevel } from '../../../services/people/people-level.ts';
 import { requirePerson } from '../../../services/people/people.ts';
 import { remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
-import { signOutEverywhere } from '../../../services/people/user-lifecycle.ts';
+import { signOutEverywhere, suspendUser } from '../../../services/people/user-lifecycle.ts';
 import { principalIdsOf } from '../../../services/people/user-record.ts';
 import type { Context, Handlers } from '../request/handler.ts';
 import { setWarningHeader } from '../request/warning-header.ts';
@@ -22,7 +22,7 @@ export function deviceHandlers(stores: PeopleServices): Handlers<typeof deviceOp
     const user = await requirePerson(stores, id, options);
     // Administrators who sign themselves out keep their keys, which may be their only way back.
     const isForced = user.id !== context.principal?.user?.id;
-    const suspended = isForced ? await stores.users.suspend(user.id, options) : undefined;
+    const suspended = isForced ? await suspendUser(stores, user, options) : undefined;
     const isTooEarly = suspended?.invited !== undefined && suspended.suspendedAtMs === undefined;
     await signOutEverywhere(stores, user, options);
     if (options.actor?.isAdmin !== true) return;

@@ -80,11 +80,12 @@ test('a key for the ID in the list of people ends with its person', async () => 
 test('an address selects the person who has access, and a leaver only if there is no other', async () => {
   const { api, admin, singleSignOn } = await startPeople();
   const leaver = await (await singleSignOn()).getSession();
-  await api.scimUsers.create({ userName: email, externalId: 'ann', active: false }, call);
-  expect(await requireUserId(admin, email)).toBe(leaver.userId);
   const hire = await (await singleSignOn({}, 'rehired')).getSession();
+  await api.scimUsers.create({ userName: 'ann', externalId: 'ann', active: false }, call);
   expect(await requireUserId(admin, email)).toBe(hire.userId);
   for (const [label, use] of Object.entries(uses)) expect(await use(admin, email), label).toBe(hire.creatorId);
+  await admin.deleteUser({ id: hire.userId ?? '' });
+  expect(await requireUserId(admin, email)).toBe(leaver.userId);
 });
 
 test('the ban of an address stops its person, and one scan covers all of their creator IDs', async () => {

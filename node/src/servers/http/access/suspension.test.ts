@@ -171,6 +171,64 @@ describe('a suspension', () => {
   });
 });
 
+test.for([
+  { how: 'after a sign-in', level: 13, days: [] },
+  { how: 'after a sign-in at level 12', level: 12, days: [30] },
+  { how: 'under a shorter period', level: 13, days: [10] },
+])('a longer grace period revives no key that has lapsed $how', async ({ level, days }) => {
+  const before = await start();
+  before.api.shards.level = level;
+  const ann = await settle(await before.singleSignOn());
+  before.api.shards.level = 13;
+  for (const keyGraceDays of days) await restart(before, { keyGraceDays });
+  const after = await restart(before, { keyGraceDays: 90 }, (days[0] ?? 30) * dayMs);
+  expect(await rolesOf(after.using(ann))).toEqual([401]);
+  await after.singleSignOn();
+  after.api.shards.nowMs += 89 * dayMs;
+  expect(await rolesOf(after.using(ann))).toEqual(['member']);
+});
+
+describe('the address of a person without access', () => {
+  test('admits no other account while SCIM has deactivated them, until they are deleted', async () => {
+    const people = await start();
+    const { id } = await settle(await people.singleSignOn());
+    await scim(people, 'POST', 'Users', { userName: email, externalId: 'ann', active: false });
+    await expect(people.singleSignOn({}, 'other')).rejects.toThrow('An earlier account with your address is disabled');
+    await people.admin.deleteUser({ id });
+    expect(await (await people.singleSignOn({}, 'other')).getSession()).not.toMatchObject({ userId: id });
+    await expect(people.singleSignOn()).rejects.toThrow('deactivated');
+  });
+
+  test.for([{}, noProvider])('cannot be invited under the options %o', async (options) => {
+    const before = await start();
+    await before.singleSignOn();
+    await scim(before, 'POST', 'Users', { userName: email, externalId: 'ann', active: false });
+    await expect((await restart(before, options)).invite()).rejects.toThrow('or delete them');
+  });
+
+  const detours = [{ email_verified: false }, { email: 'other@example.com' }];
+  test.for(detours)('denies an account that first signed in with %o', async (claims) => {
+    const { admin, using, singleSignOn: signIn } = await start();
+    const { id } = await settle(await signIn());
+    await admin.updateUser({ id, body: { disabled: true } });
+    const browser = await signIn(claims, 'other');
+    const other = await settle(browser);
+    for (const groups of [[], ['members']])
+      await expect(signIn({ groups }, 'other')).rejects.toThrow('An earlier account with your address is disabled');
+    expect(await rolesOf(browser, using(other))).toEqual([401, 401]);
+    await admin.deleteUser({ id });
+    expect(await rolesOf(await signIn({}, 'other'), using(other))).toEqual(['member', 'member']);
+  });
+
+  test.for(detours)('bans an account that first signed in with %o', async (claims) => {
+    const { admin, singleSignOn: signIn } = await start();
+    const { id } = await settle(await signIn());
+    await admin.putBan({ kind: 'owner', value: `user:${id}` });
+    await settle(await signIn(claims, 'other'));
+    expect(await statusOf((await signIn({}, 'other')).createLink({ body: { url } }))).toBe(403);
+  });
+});
+
 describe('a person who leaves a SCIM group is suspended, and the other members are not', () => {
   const patch = (operation: object) => ['PATCH', { Operations: [operation] }] as const;
   const removals: Record<string, (ann: string, bob: string) => readonly [string, object]> = {
@@ -201,6 +259,7 @@ describe('a person who leaves a SCIM group is suspended, and the other members a
       path: `Groups/${id}`,
       ids: members.map(({ value }) => value),
       roles: async () => rolesOf(...clients),
+      key: defined(members[0], 'the first member').key,
     };
   }
 
@@ -226,9 +285,10 @@ describe('a person who leaves a SCIM group is suspended, and the other members a
   );
 
   test.for(groups)('by the deletion of %s', async ([name, level]) => {
-    const { people, path, roles } = await startGroup(name, level);
+    const { people, path, roles, key } = await startGroup(name, level);
     await scim(people, 'DELETE', path);
     expect(await roles()).toEqual([401, 401, 401, 401]);
+    await expect(key.getSession()).rejects.toThrow('removal from a SCIM group');
   });
 
   test('from a group that is too large to remember', async () => {
@@ -277,39 +337,31 @@ describe('after a change of issuer', () => {
     expect(await statusOf(browser.createLink({ body: { url } }))).toBe(isBanned ? 403 : 200);
   });
 
-  test.for(['an administrator', 'SCIM'])('a leaver stays deactivated until %s readmits them', async (by) => {
+  test('a leaver stays deactivated until an administrator enables them', async () => {
     const before = await start(provider);
     const ann = await settle(await before.singleSignOn());
     const account = await scim(before, 'POST', 'Users', { userName: email, externalId: 'ann', active: false });
     const after = await restart(before, { ...provider, issuer: `${userPolicy.issuer}/new` });
-    const path = `Users/${account.id}`;
+    await scim(after, 'PATCH', `Users/${account.id}`, { Operations: [{ op: 'replace', value: { active: true } }] });
     expect(await after.admin.getUser({ id: ann.id })).toMatchObject({ disabled: true });
-    expect(await scim(after, 'GET', path)).toMatchObject({ active: false });
-    expect(await scim(after, 'GET', 'Users')).toMatchObject({ Resources: [{ active: false }] });
     await expect(after.singleSignOn()).rejects.toThrow('disabled');
-    if (by === 'SCIM') await scim(after, 'PATCH', path, { Operations: [{ op: 'replace', value: { active: true } }] });
-    else await after.admin.updateUser({ id: ann.id, body: { disabled: false } });
+    await after.admin.updateUser({ id: ann.id, body: { disabled: false } });
     expect(await (await after.singleSignOn()).getSession()).toMatchObject({ userId: ann.id });
     expect(await rolesOf(after.using(ann))).toEqual([401]);
   });
 
-  test.for([
-    { by: 'an administrator', level: 13 },
-    { by: 'SCIM', level: 12 },
-  ])('a guest of level $level stays deactivated until $by readmits them', async ({ by, level }) => {
+  test.for([12, 13])('a guest of level %i stays deactivated until an administrator enables them', async (level) => {
     const before = await start();
     before.api.shards.level = level;
     const { id } = await settle(await before.accept(await before.invite()));
-    const account = await scim(before, 'POST', 'Users', { userName: email, externalId: 'ann', active: false });
+    await scim(before, 'POST', 'Users', { userName: email, externalId: 'ann', active: false });
     before.api.shards.level = 13;
     if (level === 12) await restart(before, {});
     const after = await restart(before, { ...nextProvider, invitations: true });
     expect(await after.admin.getUser({ id })).toMatchObject({ disabled: true });
     await expect(after.admin.createInvitation({ id, body: {} })).rejects.toThrow('enable them');
     await expect(after.singleSignOn()).rejects.toThrow('disabled');
-    const activation = { Operations: [{ op: 'replace', value: { active: true } }] };
-    if (by === 'SCIM') await scim(after, 'PATCH', `Users/${account.id}`, activation);
-    else await after.admin.updateUser({ id, body: { disabled: false } });
+    await after.admin.updateUser({ id, body: { disabled: false } });
     expect(await (await after.singleSignOn({}, 'other')).getSession()).toMatchObject({ userId: id });
   });
 });

@@ -102,10 +102,12 @@ async function listWithKeys(
     stores.webhooks.listAuthorsIfAvailable(options),
   ]);
   const people = directory.people.filter(({ id }) => cursor === undefined || id > cursor);
-  const page = [...people.slice(0, limit), ...(cursor === undefined ? directory.deleted : [])].map((user) => {
-    const belongings = directory.belongingsOf(user);
-    return { user, ...belongings, excess: excessOf(stores, user, belongings, webhooks) };
-  });
+  const page = await Promise.all(
+    [...people.slice(0, limit), ...(cursor === undefined ? directory.deleted : [])].map(async (user) => {
+      const belongings = directory.belongingsOf(user);
+      return { user, ...belongings, excess: await excessOf(stores, user, belongings, webhooks) };
+    }),
+  );
   const listed = page
     .filter(({ user }) => isLive(user))
     .map(async ({ user, keys, serviceKeys, duplicates, excess }) => {

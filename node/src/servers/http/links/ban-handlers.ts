@@ -12,6 +12,7 @@ import type { BanStores } from '../../../services/people/ban-scope.ts';
 import { listedAt } from '../../../services/people/people.ts';
 import { remainingAccess, withdrawals } from '../../../services/people/remaining-access.ts';
 import type { RemainingAccess } from '../../../services/people/remaining-access.ts';
+import type { Teams } from '../../../services/people/teams.ts';
 import { distinct } from '../../../services/people/user-record.ts';
 import { unlessEmpty } from '../access/user-json.ts';
 import type { Handlers, RequestOptions } from '../request/handler.ts';
@@ -20,6 +21,7 @@ type Ban = Parameters<typeof checkBan>[0];
 
 interface Services extends BanStores {
   readonly clock: Clock;
+  readonly teams: Teams;
   readonly webhooks: Webhooks;
 }
 
