@@ -11,6 +11,7 @@ import type { DevNode } from './node-directories.ts';
 export interface ChildExit {
   /** A description for messages, such as `exit code 1` or `SIGKILL`. */
   readonly reason: string;
+  readonly isClean: boolean;
 }
 
 /** The process of one node. */
@@ -48,12 +49,12 @@ export function startChild(node: DevNode, program: string): Child {
   closeSync(log);
   let end: ChildExit | undefined;
   const ended = new Promise<ChildExit>((resolve) => {
-    const finish = (reason: string): void => {
-      end ??= { reason };
+    const finish = (reason: string, isClean = false): void => {
+      end ??= { reason, isClean };
       resolve(end);
     };
     child.once('error', (error) => finish(error.message));
-    child.once('exit', (code, signal) => finish(signal ?? `exit code ${code}`));
+    child.once('exit', (code, signal) => finish(signal ?? `exit code ${code}`, code === 0));
   });
   const flushed = new Promise<void>((resolve) => {
     child.on('message', (message: ShutdownMessage) => message === 'flushed' && resolve());

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assert } from '@shortlink/common/assert.ts';
@@ -70,4 +70,15 @@ test('if only one node is stopped, it exits without waiting for the other nodes'
   process.kill(pidOf(1), 'SIGTERM');
   await until(() => output.includes('node1 ended'));
   expect(output).toContain('node1 ended (exit code 0)');
+});
+
+test('the launcher fails if a node fails during the shutdown, and shows its message', limits, async () => {
+  await vi.waitFor(() => [0, 1, 2].map(pidOf), limits);
+  writeFileSync(join(data, 'node1', 'fails'), '');
+  const ended = once(dev, 'close');
+  dev.stdout?.resume();
+  dev.kill('SIGTERM');
+  expect(await ended).toEqual([1, null]);
+  expect(output).toMatch(/node1 did not stop cleanly \(exit code 1\), so keep .*node1\n.* no final checkpoint/);
+  expect(output).not.toMatch(/node[02] did not/);
 });

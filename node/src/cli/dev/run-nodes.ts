@@ -43,6 +43,7 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
   const children: Child[] = [];
   // If all nodes exit, only this timer keeps the process alive until a signal arrives.
   const keepAlive = setInterval(() => undefined, keepAliveMs);
+  let failures: readonly string[];
   try {
     const table = await addressTable(nodes);
     for (const node of nodes) children.push(startChild(node, program));
@@ -70,9 +71,10 @@ export async function runNodes(nodes: readonly DevNode[], program: string, io: I
     }
   } finally {
     clearInterval(keepAlive);
-    await stopChildren(children, stop.force);
+    failures = await stopChildren(children, stop.force);
   }
   if (!stop.signal.aborted) throw new CliError('failed', 'all nodes have exited');
+  if (failures.length > 0) throw new CliError('failed', failures.join('\n'));
 }
 
 /** Must be called before the nodes start, because it checks which live ports are free. */
@@ -180,7 +182,8 @@ async function isReady(node: DevNode): Promise<boolean> {
   }
 }
 
-async function stopChildren(children: readonly Child[], force: AbortSignal): Promise<void> {
+/** Returns a message for each node that did not stop cleanly, and may therefore have missed its final checkpoint. */
+async function stopChildren(children: readonly Child[], force: AbortSignal): Promise<readonly string[]> {
   const running = children.filter((child) => child.end() === undefined);
   for (const child of running) child.send('hold');
   for (const child of running) child.signal('SIGTERM');
@@ -188,6 +191,13 @@ async function stopChildren(children: readonly Child[], force: AbortSignal): Pro
     for (const child of running) child.send('release');
   });
   await Promise.all(running.map((child) => endWithin(child, force)));
+  return running.flatMap(({ node, logFile, end }) => {
+    const exit = end();
+    // A node that is still loading its code has no handler for SIGTERM, and has not opened its volume.
+    if (exit === undefined || exit.isClean || exit.reason === 'SIGTERM') return [];
+    const headline = `${node.name} did not stop cleanly (${exit.reason}), so keep ${node.directory}`;
+    return [headline, ...logTail(logFile, 1).map((line) => `  ${line}`)];
+  });
 }
 
 async function endWithin(child: Child, force: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `shortlink dev` with stub nodes that only write their pid file and log their shutdown. This file is also the
 // stub node's program.
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ioOf } from '@shortlink/common/cli/io.ts';
@@ -23,7 +23,9 @@ if (argv[0] === 'node') {
   appendFileSync(join(directory, '..', 'steps'), 'flush ');
   await awaitPeers();
   appendFileSync(join(directory, '..', 'steps'), 'exit ');
-  process.exit();
+  if (!existsSync(join(directory, 'fails'))) process.exit();
+  appendFileSync(process.stderr.fd, 'no final checkpoint\n');
+  process.exit(1);
 } else {
   const program = { name: 'shortlink', version: 'test', headline: '', commands: [devCommand(import.meta.filename)] };
   process.exitCode = await runProgram(program, argv, ioOf(process));
