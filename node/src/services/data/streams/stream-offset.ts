@@ -16,17 +16,18 @@ export interface StreamOffset {
 }
 
 const numberDigits = 16;
-/** The most recently computed lineage. It is cached because every append needs the lineage. */
-let last: { readonly sha256: Sha256; readonly clusterId: ClusterId; readonly lineage: number } | undefined;
+/** Every append needs the lineages of its cluster and of that cluster's origin, so they are cached. */
+const lineages = new WeakMap<Sha256, Map<ClusterId, number>>();
 
 /**
  * Returns the cluster's *lineage*, which is a hash of the cluster ID and is recorded in each stream. A cluster restored
  * from a backup has a new lineage and skips ahead in the message numbering.
  */
 export function lineageOf(sha256: Sha256, clusterId: ClusterId): number {
-  if (last?.clusterId !== clusterId || last.sha256 !== sha256)
-    last = { sha256, clusterId, lineage: new ByteReader(sha256(utf8(clusterId))).uint32() };
-  return last.lineage;
+  const known = lineages.get(sha256) ?? new Map<ClusterId, number>();
+  const lineage = known.get(clusterId) ?? new ByteReader(sha256(utf8(clusterId))).uint32();
+  lineages.set(sha256, known.set(clusterId, lineage));
+  return lineage;
 }
 
 export function formatOffset({ number, lineage = 0 }: StreamOffset): string {

@@ -10,6 +10,7 @@ import { assert } from '@shortlink/common/assert.ts';
 import { areJsonValues, isJson } from '@shortlink/common/data/json-type.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
 import { encodeCommand } from '../../../core/statemachine/command-codec.ts';
 import type { AppendStream, Producer } from '../../../core/statemachine/commands/streams/append-command.ts';
 import type { ChangeStream } from '../../../core/statemachine/commands/streams/change-stream.ts';
@@ -137,7 +138,7 @@ export function newStreamService(dependencies: ServiceDependencies): StreamServi
   return {
     append: async (name, append, options) => {
       const command = appendCommand(dependencies, name, append);
-      return propose(command, options, canonicalOf(command, append.messages));
+      return propose(command, options, canonicalOf(dependencies, command, append.messages));
     },
     change: async (name, change, options) => {
       const command = changeCommand(dependencies, name, change);
@@ -170,11 +171,16 @@ function thisCluster({ shards, sha256 }: ServiceDependencies): Pick<StreamHead, 
 }
 
 /**
- * Strips the fields that can differ between retries: the receiving node's size limit and, for a large message, the
- * location of its parts and the inferred content type.
+ * Strips the fields that can differ between retries: the receiving node's size limit, what a restore has changed and, for
+ * a large message, the location of its parts and the inferred content type.
  */
-export function canonicalOf(command: AppendStream, messages: readonly NewMessage[]): AppendStream {
-  const requested = { ...command, maxBytes: undefined };
+export function canonicalOf(
+  { shards, sha256 }: ServiceDependencies,
+  command: AppendStream,
+  messages: readonly NewMessage[],
+): AppendStream {
+  const lineage = lineageOf(sha256, rebuiltOf(currentMap(shards)).origin);
+  const requested = { ...command, maxBytes: undefined, lineage, rebuilds: undefined };
   if (command.parts === undefined) return requested;
   const same = messages.map(({ parts, ...message }) => ({ ...message, parts: parts && { ...parts, id: noParts } }));
   return { ...requested, contentType: undefined, messages: encodeMessages(same), parts: undefined };

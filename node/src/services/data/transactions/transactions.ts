@@ -204,7 +204,7 @@ function partOf(context: CreateContext, requested: Change, { ifCreator, actor }:
     }
     case 'appendStream': {
       const command = appendCommand(context, requested.stream, requested.append);
-      return fingerprinted(context, command, canonicalOf(command, requested.append.messages));
+      return fingerprinted(context, command, canonicalOf(context, command, requested.append.messages));
     }
     case 'changeStream':
       return fingerprinted(context, changeCommand(context, requested.stream, requested.change));

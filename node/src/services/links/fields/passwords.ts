@@ -6,6 +6,7 @@ import { fitsUtf8, fromHex, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { LinkAttributeChanges } from '@shortlink/common/links/link-attributes.ts';
+import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
 import type { Scrypt } from '../../../ports/scrypt.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
@@ -55,7 +56,9 @@ export async function withPasswordHash<Fields extends LinkAttributeChanges & Pas
     const message = `the password must be 1 to ${limits.passwordMaxBytes} bytes, without line breaks or control characters`;
     throw new ServiceError('invalid', message, { field: 'password' });
   }
-  const seed = new ByteWriter().text(currentMap(shards).clusterId).bytes(requestKey(keyed, random)).text(scope);
+  // Unlike the cluster's ID, its origin stays the same across a restore.
+  const { origin } = rebuiltOf(currentMap(shards));
+  const seed = new ByteWriter().text(origin).bytes(requestKey(keyed, random)).text(scope);
   const salt = sha256(seed.finish()).slice(0, saltBytes);
   const key = await defined(scrypt, 'scrypt')(utf8(text), salt);
   return { ...fields, password: undefined, passwordHash: `${hashPrefix}${toHex(salt)}$${toHex(key)}` };
