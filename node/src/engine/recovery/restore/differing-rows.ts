@@ -3,12 +3,9 @@
 // difference. Only the other objects are therefore scanned, and the common ones are asked for the keys that this finds.
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, concatBytes, emptyBytes, equalBytes, utf8 } from '@shortlink/common/bytes.ts';
-import type { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
-import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
-import { openReader } from './hot-rows.ts';
 import { alignRows, prefixOf, tableRows } from './state-rows.ts';
 import type { AlignedRow, Span, StateRows, Table } from './state-rows.ts';
-import { digestOf } from './stored-rows.ts';
+import { digestOf, newerValue, RowLookup } from './stored-rows.ts';
 import type { Source } from './stored-rows.ts';
 
 /**
@@ -30,13 +27,12 @@ export async function* differingRows(
     }));
     return tables.map((table) => tableRows(own, table, span));
   });
-  const readers: ChunkReader[] = [];
-  for (const { store, object } of common) readers.push(await openReader(store, object));
+  const lookup = new RowLookup(common);
   const differsAt = ({ values }: AlignedRow, i: number): boolean =>
     !equalBytes(values[i] ?? emptyBytes, values[i % tables.length] ?? emptyBytes);
   for await (const rows of alignRows(inputs)) {
-    let candidates: readonly AlignedRow[] = rows.filter((row) => row.values.some((_, i) => differsAt(row, i)));
-    for (const reader of readers) candidates = await withRowsOf(reader, tables, candidates);
+    const differing = rows.filter((row) => row.values.some((_, i) => differsAt(row, i)));
+    const candidates = common.length === 0 ? differing : await withRowsOf(lookup, tables, differing);
     yield candidates.filter((row) => row.values.some((value, i) => value !== undefined && differsAt(row, i)));
   }
 }
@@ -50,14 +46,14 @@ function commonSources(states: readonly StateRows[], span: Span): readonly Sourc
   return first?.sources.filter((source) => digests.every((some) => some.has(digestOf(source)))) ?? [];
 }
 
-/** Adds the rows of a common object to each state that has no newer ones. */
+/** Adds the rows of the common objects to each state that has no newer ones. */
 async function withRowsOf(
-  reader: ChunkReader,
+  lookup: RowLookup,
   tables: readonly Table[],
   rows: readonly AlignedRow[],
 ): Promise<readonly AlignedRow[]> {
   const keys = rows.flatMap(({ id }) => tables.map((table) => concatBytes(prefixOf(table), utf8(id))));
-  const found = await reader.getMany(keys);
+  const found = await lookup.get(keys);
   return rows.map(({ id, values }, row) => ({
     id,
     values: values.map((value, input) => {
@@ -65,11 +61,4 @@ async function withRowsOf(
       return newerValue(defined(keys[at], 'the key of a row'), value, found[at]);
     }),
   }));
-}
-
-function newerValue(key: Uint8Array, a: Uint8Array | undefined, b: Uint8Array | undefined): Uint8Array | undefined {
-  if (a === undefined || b === undefined) return a ?? b;
-  const revisionOf = (value: Uint8Array): number =>
-    defined(describeStateRow(key, value).revision, 'the revision of a link or record');
-  return revisionOf(b) > revisionOf(a) ? b : a;
 }

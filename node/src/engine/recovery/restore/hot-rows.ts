@@ -14,12 +14,14 @@ import type { ChunkObject } from '../../../core/lifecycle/types.ts';
 import { linkIndexes, recordIndexes } from '../../../core/links/rows/indexes.ts';
 import type { IndexForm } from '../../../core/links/rows/indexes.ts';
 import { decodeLinkRow } from '../../../core/links/rows/link-row.ts';
+import { isIndexed, staleIndexRows } from '../../../core/statemachine/commands/resharding/inherit-row.ts';
+import type { RowName } from '../../../core/statemachine/rows/copied-row.ts';
 import type { IndexSpec } from '../../../core/statemachine/rows/index-row.ts';
 import { generationKey, getUint64, namespaces, noGeneration } from '../../../core/statemachine/rows/keys.ts';
 import type { Namespace, ShardScope } from '../../../core/statemachine/rows/keys.ts';
 import { decodeKvValue, encodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
 import { isPartsName } from '../../../core/statemachine/rows/message-parts.ts';
-import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
+import { decodeRecordRow, recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import { decodeStreamHead } from '../../../core/statemachine/rows/stream-head.ts';
 import { indexRowsOf } from '../../../core/statemachine/rows/stream-index.ts';
 import { nameOfHead } from '../../../core/statemachine/rows/stream-keys.ts';
@@ -84,8 +86,8 @@ export function placedRows(scope: ShardScope, generation: number, row: ChunkRow,
     }
     return placed;
   }
-  for (const { index, key, value } of indexEntries(row, form))
-    placed.push({ key: generationKey(index.namespace, scope, generation, key), value });
+  for (const entry of indexEntries(row, form))
+    placed.push({ key: generationKey(entry.namespace, scope, generation, entry.key), value: entry.value });
   return placed;
 }
 
@@ -94,25 +96,41 @@ export interface ChangedRow extends ChunkRow {
   readonly before: Uint8Array | undefined;
 }
 
-/** Like `placedRows`, for a row that replaces another. The tombstones come first, because a new entry may have their key. */
+/** Like `placedRows`, for a row that replaces another. It adds tombstones for the index rows that only the other has. */
 export function placedChange(scope: ShardScope, generation: number, row: ChangedRow, form: IndexForm): ChunkRow[] {
-  const revision = defined(describeCheckpointRow(row.key, row.value).revision, 'the revision of a changed row');
-  const entries = row.before === undefined ? [] : indexEntries({ key: row.key, value: row.before }, form);
-  const tombstones = entries.map(({ index, key }) => ({
-    key: generationKey(index.namespace, scope, generation, key),
-    value: index.tombstone(revision),
-  }));
-  return [...tombstones, ...placedRows(scope, generation, row, form)];
+  const { key, value, before } = row;
+  const placed = placedRows(scope, generation, row, form);
+  if (before === undefined || !isIndexed(nameOf(key))) return placed;
+  const revision = defined(describeCheckpointRow(key, value).revision, 'the revision of a changed row');
+  for (const stale of staleIndexRows({ ...form, revision }, { ...nameOf(key), value }, before))
+    placed.push({ key: generationKey(stale.namespace, scope, generation, stale.suffix), value: stale.value });
+  return placed;
 }
 
-type IndexEntry = ChunkRow & { readonly index: Pick<IndexSpec<unknown>, 'namespace' | 'tombstone'> };
+/**
+ * Returns whether a checkpoint row may replace a version in a chunk that has other index rows. A checkpoint omits their
+ * tombstones, as it omits all index rows.
+ */
+export function mayHideIndexRows({ key, value }: ChunkRow, reusesCodes: boolean): boolean {
+  if (!isIndexed(nameOf(key))) return false;
+  // A change of an event keeps its position in the index.
+  if (key[0] === namespaces.record) return key[1] !== recordKinds.event || decodeRecordRow(value) === undefined;
+  const row = decodeLinkRow(fromUtf8(key.subarray(1)), value);
+  return reusesCodes || row.kind === 'dead' || row.link.revision !== row.link.createRevision;
+}
+
+function nameOf(key: Uint8Array): RowName {
+  return { namespace: key[0] as RowName['namespace'], suffix: key.subarray(1) };
+}
+
+type IndexEntry = ChunkRow & { readonly namespace: Namespace };
 
 function indexEntries({ key, value }: ChunkRow, form: IndexForm): readonly IndexEntry[] {
   const suffix = key.subarray(1);
   const entriesOf = <Source>(indexes: readonly IndexSpec<Source>[], source: Source): readonly IndexEntry[] =>
     indexes.flatMap((index) => {
       const entry = index.entryOf(source);
-      return entry === undefined ? [] : { index, key: entry.key, value: entry.value };
+      return entry === undefined ? [] : { namespace: index.namespace, key: entry.key, value: entry.value };
     });
   if (key[0] === namespaces.link) return entriesOf(linkIndexes(form), decodeLinkRow(fromUtf8(suffix), value));
   const record = key[0] === namespaces.record ? decodeRecordRow(value) : undefined;

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
-import type { ClusterId, Revision } from '@shortlink/common/ids.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
-import type { StoredChunk } from '../../../core/backup/manifests.ts';
 import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { hasTimeIndex } from '../../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../../core/cluster/cluster-map.ts';
-import { nameInCluster } from '../../../core/lifecycle/chunk-names.ts';
 import { encodeChunkRecord, encodeGarbageRecord } from '../../../core/lifecycle/records-codec.ts';
 import type { GarbageRecord } from '../../../core/lifecycle/types.ts';
 import { firstGeneration, generationKey, namespaces, objectKey } from '../../../core/statemachine/rows/keys.ts';
@@ -16,10 +14,12 @@ import type { Namespace, ShardScope } from '../../../core/statemachine/rows/keys
 import { newGeneration } from '../../../core/statemachine/state/shard-state.ts';
 import type { GenerationInfo, ShardState } from '../../../core/statemachine/state/shard-state.ts';
 import { reshardingLevel } from '../../../core/stored-levels.ts';
-import { hotRows, placedChange, placedRows } from './hot-rows.ts';
+import { hotRows, mayHideIndexRows, placedChange } from './hot-rows.ts';
 import type { ChangedRow } from './hot-rows.ts';
 import type { NewCopy, NewVolumes } from './new-volumes.ts';
 import type { RestoreContext } from './restore-context.ts';
+import { movedChunk, RowLookup, sourcesOf } from './stored-rows.ts';
+import type { Target } from './stored-rows.ts';
 
 /**
  * The number of revisions that a restored shard skips. Lost writes may have used those revisions, and clients may still
@@ -32,13 +32,9 @@ export type ChangeRows = (revision: Revision) => readonly ChangedRow[];
 
 type Changes = readonly { readonly rows: ChangeRows }[];
 
-export interface ShardTarget {
+export interface ShardTarget extends Target {
   /** The shard's entry in the new cluster's map. */
   readonly info: ShardInfo;
-  /** The cluster to which the objects were copied, or undefined if they are used in place. */
-  readonly copyTo: ClusterId | undefined;
-  /** The missing or damaged objects, by name. */
-  readonly damaged: ReadonlyMap<string, string>;
   /** The highest revision that the old cluster may have assigned, including in writes after the restored state. */
   readonly usedRevision: number;
   /** The total of the old cluster's corrections of the time. */
@@ -73,9 +69,16 @@ export async function restoreShard(
   const { manifest, checkpoint } = shard;
   if (manifest !== undefined && checkpoint !== undefined) {
     const expected = checkpoint.generations.reduce((sum, { rows }) => sum + rows, 0);
-    for await (const rows of hotRows(context.from, manifest, checkpoint)) {
+    const chunks = sourcesOf(context, { ...shard, checkpoint: undefined }, target);
+    const inChunks = new RowLookup(chunks);
+    const mayHide = (row: ChunkRow): boolean =>
+      chunks.length > 0 && mayHideIndexRows(row, manifest.policy.reuseDeadCodes);
+    for await (const page of hotRows(context.from, manifest, checkpoint)) {
+      const keys = page.filter(mayHide).map(({ key }) => key);
+      const before = new Map((await inChunks.get(keys)).map((value, i) => [keys[i], value]));
+      const rows = page.map(({ key, value }) => ({ key, value, before: before.get(key) }));
       for (const row of rows) hot.add(row);
-      writeRows(copies, info, (scope) => rows.flatMap((row) => placedRows(scope, generation, row, form)));
+      writeRows(copies, info, (scope) => rows.flatMap((row) => placedChange(scope, generation, row, form)));
       context.onProgress(
         `rows of shard ${info.id} written`,
         hot.generation.rows,
@@ -157,12 +160,6 @@ function recordsOf({ manifest }: StoredShard, { copyTo, damaged }: ShardTarget, 
     value: encodeGarbageRecord(record),
   }));
   return [...chunks, ...garbage];
-}
-
-/** Returns a chunk under the name of its copy, or unchanged if it is used in place. */
-export function movedChunk(chunk: StoredChunk, to: ClusterId | undefined): StoredChunk {
-  if (to === undefined) return chunk;
-  return { ...chunk, object: { ...chunk.object, name: nameInCluster(chunk.object.name, to) } };
 }
 
 function writeRows(
