@@ -178,10 +178,6 @@ export class RealNode implements Driver {
     });
     renameSync(join(restored, this.#node.name), this.#node.folder);
     await this.restart(this.#settings);
-    await eventually('the index of external IDs', async () => {
-      const headers = { authorization: `Bearer ${rootToken}` };
-      return (await fetch(`${this.#node.api}/api/v1/links:find?externalId=unused`, { headers })).status === 404;
-    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -159,6 +159,8 @@ export interface Rebuilt {
   readonly isCopy?: boolean | undefined;
   /** The states from which this cluster and its latest predecessors were restored. Stored from feature level 13. */
   readonly sources?: readonly RestoredState[] | undefined;
+  /** True if the restore has ensured that the records of external IDs list their links. Stored from feature level 13. */
+  readonly hasIdRecords?: boolean | undefined;
 }
 
 /** Names the last state of a cluster, its state at a time, or its backup that started at that time. */

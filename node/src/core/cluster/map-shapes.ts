@@ -70,6 +70,7 @@ const isPolicy = hasFields<ClusterPolicy>({
       origin: isText,
       count: isCount,
       isCopy: isOptional(isFlag),
+      hasIdRecords: isOptional(isFlag),
       sources: isOptional(
         isListOf(
           hasFields<RestoredState>({ clusterId: isText, atMs: isOptional(isCount), backup: isOptional(isText) }),

@@ -2,11 +2,12 @@
 // Looks up the links that have an external ID.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { OwnedId } from '../../core/links/rows/id-record.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
-import { unscannedError } from './external-ids/id-claims.ts';
+import { unrecordedError } from './external-ids/id-claims.ts';
 import { useIdRecords } from './external-ids/id-records.ts';
-import type { IdRecord, KeptLink, OwnedId } from './external-ids/id-records.ts';
+import type { IdRecord, KeptLink } from './external-ids/id-records.ts';
 import { anonymousCreatorId, checkCreatorId } from './fields/link-fields.ts';
 import type { OwnerRestriction } from './fields/link-fields.ts';
 import { externalIdFilter } from './fields/link-filters.ts';
@@ -25,7 +26,7 @@ export async function findByExternalId(
   options: WriteOptions & OwnerRestriction,
 ): Promise<KeptLink> {
   const creatorId = ownerFilter(given, options) ?? options.actor?.creatorId ?? anonymousCreatorId;
-  const unscanned = await unscannedError(dependencies, options);
+  const unscanned = await unrecordedError(dependencies, options);
   const found = (await readIdRecord(dependencies, { creatorId, externalId }, options)).current();
   if (found !== undefined) return found;
   if (unscanned !== undefined) throw unscanned;

@@ -22,6 +22,7 @@ import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { copyChunks } from './copy-chunks.ts';
 import { countRestores, laterRevision } from './count-restores.ts';
+import { missingIdEntries } from './missing-ids.ts';
 import { NewVolumes } from './new-volumes.ts';
 import { NewerStates } from './newer-states.ts';
 import { openSource, reopenSource } from './open-source.ts';
@@ -36,7 +37,7 @@ import { stageShards } from './stage-shards.ts';
 import { claimCopy, markReplaced, stoppedAmong, supersedeSource } from './supersede.ts';
 import { findWithdrawals } from './withdrawals.ts';
 
-/** The feature level from which a map has `rebuilt.sources`. */
+/** The feature level from which a map has `rebuilt.sources` and `rebuilt.hasIdRecords`. */
 const sourcesLevel = 13;
 const sourcesMax = 4;
 
@@ -118,17 +119,24 @@ export async function restoreCluster(given: RestoreContext, options: RestoreOpti
   const withdrawals = await findWithdrawals(source, options, copyTo, newer);
   const summary = await summarize(source, withdrawals, copyTo);
 
-  // 5. Write each shard's rows to the new volumes, followed by what stays withdrawn.
+  // 5. Write each shard's rows to the new volumes, followed by what stays withdrawn and the missing external IDs.
   const { rebuilt, revision, problems } = await countRestores(source, clusterId);
-  const sources = levelOf(withdrawals.map) >= sourcesLevel ? sourcesAfter(source, options) : undefined;
+  const idEntries = await missingIdEntries(source, copyTo, withdrawals.purged);
+  const findings = levelOf(withdrawals.map) >= sourcesLevel && {
+    sources: sourcesAfter(source, options),
+    hasIdRecords: idEntries !== undefined,
+  };
   const { volumes, map, shards } = await writeVolumes(context, { ...stored, map: withdrawals.map }, options, {
     clusterId,
-    policy: { ...options.policy, rebuilt: { ...rebuilt, ...(copy && { isCopy: true }), sources } },
+    policy: { ...options.policy, rebuilt: { ...rebuilt, ...(copy && { isCopy: true }), ...findings } },
     copyTo,
     damaged: source.damaged,
     usedRevision: Math.max(revision, await laterRevision(source, options)),
     offsetMs: timeOffsetMs(stored.map),
-    changesOf: withdrawals.changesOf,
+    async *changesOf(shard) {
+      yield* withdrawals.changesOf(shard);
+      yield idEntries?.get(shard.info.id) ?? [];
+    },
   });
 
   // 6. Publish the new cluster. The other clusters that it replaces are marked last, so that a failure leaves them usable.

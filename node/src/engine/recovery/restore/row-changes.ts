@@ -41,8 +41,12 @@ export interface Change {
 
 export type RecordContent = Omit<RecordRow, 'revision'>;
 
+export function keyOf(table: Table, id: string): Uint8Array {
+  return concatBytes(prefixOf(table), utf8(id));
+}
+
 export function changedRow({ table, id, before }: RowPlace, value: Uint8Array): ChangedRow {
-  return { key: concatBytes(prefixOf(table), utf8(id)), before, value };
+  return { key: keyOf(table, id), before, value };
 }
 
 /** Without `content`, the record is deleted. */

@@ -39,6 +39,8 @@ export interface Withdrawals {
   /** Undefined if no newer state was read. */
   readonly hosts: readonly LostHost[] | undefined;
   readonly removedLinks: number;
+  /** The codes of the restored links that a newer state has purged. */
+  readonly purged?: ReadonlySet<string> | undefined;
   /** The record of the webhooks, if it differs from the restored one. */
   readonly webhooks?: Uint8Array | undefined;
   /** The restored map, with the later bans, the retired hosts and the highest feature level. */
@@ -93,6 +95,7 @@ export async function findWithdrawals(
     hosts,
     webhooks: access.find((change) => change.webhooks !== undefined)?.webhooks,
     removedLinks: tally.removedLinks,
+    purged: tally.purged,
     map: withLostHosts(bans.length === 0 ? map : { ...map, bans: [...(map.bans ?? []), ...bans] }, hosts ?? []),
     async *changesOf(shard) {
       yield* changesOf(shard);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps an external ID unique among the links of one owner that are not deleted. See `id-records.ts`.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { OwnedId } from '../../../core/links/rows/id-record.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { areAliasesRecorded } from '../../records/scan-progress.ts';
@@ -8,7 +9,7 @@ import type { ServiceDependencies, WriteOptions } from '../../shared/dependencie
 import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { claimMs, useIdRecords } from './id-records.ts';
-import type { IdRecord, OwnedId } from './id-records.ts';
+import type { IdRecord } from './id-records.ts';
 
 /** A link as a write will leave it, but with its revision before that write. */
 export type Claimant = Pick<Link, 'code' | 'creatorId' | 'externalId' | 'revision'>;
@@ -29,9 +30,18 @@ export function claimPending(externalId: string): ServiceError {
 }
 
 /**
- * After a restore, a record can be older than its link until the scan has passed that link. Meanwhile, this returns the
- * error for an ID that seems to be free. Call it before reading the record. @throws ServiceError
+ * Returns the error for an ID that seems to be free, if a restore may have left its link without an entry. Call it before
+ * reading the record. @throws ServiceError
  */
+export async function unrecordedError(
+  dependencies: ServiceDependencies,
+  options: CallOptions,
+): Promise<ServiceError | undefined> {
+  const { rebuilt } = currentMap(dependencies.shards).policy;
+  return rebuilt?.hasIdRecords === true ? undefined : unscannedError(dependencies, options);
+}
+
+/** Like `unrecordedError`, but also covers the links in the trash, which only the scan records. @throws ServiceError */
 export async function unscannedError(
   dependencies: ServiceDependencies,
   options: CallOptions,
@@ -52,7 +62,7 @@ export async function claimErrors(
   options: WriteOptions & { readonly dryRun?: boolean | undefined },
 ): Promise<ReadonlyMap<Claimant, ServiceError | undefined>> {
   const identified = links.filter(hasExternalId);
-  const unscanned = identified.length === 0 ? undefined : await unscannedError(dependencies, options);
+  const unscanned = identified.length === 0 ? undefined : await unrecordedError(dependencies, options);
   /** The code that an earlier one of these links has claimed in each record. */
   const claimed = new Map<IdRecord, string>();
   const errors = await useIdRecords(dependencies, identified, options, (record, { code, revision, externalId }) => {

@@ -5,12 +5,11 @@
 // usually in another shard than those links. A write therefore *claims* the ID by compare-and-set on the record, and
 // only then changes its link. A crash can only leave an entry too many, so readers check each entry against its link.
 import { defined } from '@shortlink/common/assert.ts';
-import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { hasFields, isCount, isFlag, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
-import { routingPoint } from '../../../core/links/codes/routing-point.ts';
+import { recordIdOf } from '../../../core/links/rows/id-record.ts';
+import type { OwnedId } from '../../../core/links/rows/id-record.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import { remainingMs } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
@@ -20,11 +19,6 @@ import { readHolders } from '../../shared/code-holders.ts';
 import type { Holder } from '../../shared/code-holders.ts';
 import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
-
-export interface OwnedId {
-  readonly creatorId: string;
-  readonly externalId: string;
-}
 
 export interface Claim {
   readonly code: string;
@@ -45,18 +39,12 @@ const entryRecords = jsonRecords(
   'externalId',
   isListOf(hasFields<Entry>({ code: isText, revision: isCount, isGenerated: isOptional(isFlag), untilMs: isCount })),
 );
-const recordIdLength = 25;
 const entriesMax = 100;
 const claimMaxMs = 30_000;
 /** An entry stays for this long after its claim has ended, in case its write is late or the clocks differ. */
 const lateWriteMs = 600_000;
 /** One writer wins each round of conflicts. */
 const attemptsMax = 32;
-
-/** The result has the digits of generated codes, so the records spread over the shards as links do. */
-export function recordIdOf({ sha256 }: ServiceDependencies, { creatorId, externalId }: OwnedId): string {
-  return fromUtf8(routingPoint(sha256(new ByteWriter().text(creatorId).text(externalId).finish()), recordIdLength));
-}
 
 /** The record of one ID, with the links that it lists. */
 export class IdRecord {

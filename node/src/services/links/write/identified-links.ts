@@ -9,12 +9,14 @@ import type { ServiceError } from '@shortlink/common/errors.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
 import { codeDrawsMax } from '../../../core/links/codes/draw-codes.ts';
 import type { CreateLink } from '../../../core/links/commands/create-link.ts';
+import { recordIdOf } from '../../../core/links/rows/id-record.ts';
+import type { OwnedId } from '../../../core/links/rows/id-record.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { currentMap, shardOfCode } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { claimPending, unscannedError } from '../external-ids/id-claims.ts';
-import { claimMs, recordIdOf, useIdRecords } from '../external-ids/id-records.ts';
-import type { IdRecord, KeptLink, OwnedId } from '../external-ids/id-records.ts';
+import { claimPending, unrecordedError } from '../external-ids/id-claims.ts';
+import { claimMs, useIdRecords } from '../external-ids/id-records.ts';
+import type { IdRecord, KeptLink } from '../external-ids/id-records.ts';
 import type { CheckedRequest, CreateCall, LinkWithCommand, Settle } from './create-request.ts';
 import { routedFreely } from './create-routing.ts';
 import { codesExhausted, drawnCode } from './new-aliases.ts';
@@ -61,7 +63,7 @@ export async function findOrCreate(
 
 async function complete(context: CreateContext, items: readonly Item[], call: CreateCall): Promise<void> {
   const { options, settle } = call;
-  const unscanned = await unscannedError(context, options).catch(asServiceError);
+  const unscanned = await unrecordedError(context, options).catch(asServiceError);
   let open = items;
   for (let round = 0; open.length > 0; round++) {
     const state = { ...options, unscanned, claimed: new Set<IdRecord>() };
