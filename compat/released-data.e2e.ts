@@ -120,6 +120,7 @@ const quorums = [
   { version: '0.7.0', absent: 0, servesAll: true },
   { version: '0.8.0', absent: 2, servesAll: false },
   { version: '0.9.0', absent: 1, servesAll: true },
+  { version: '0.10.0', absent: 1, servesAll: false },
 ] as const;
 
 it.for(quorums)(

@@ -29,11 +29,22 @@ function asSuspended(_name: string, value: unknown): unknown {
   return isAnns ? { ...value, status: 'suspended' } : value;
 }
 
+/** A key that was created for a person acts as that person, so its session has their name instead of its own. */
+function isPersonsKey(credential = ''): boolean {
+  return /^(?!application:)\w+: key /.test(credential);
+}
+
+function withoutName(name: string, value: unknown): unknown {
+  return name === 'name' ? undefined : value;
+}
+
 export function unchangedAnswers(answers: readonly QueryResult[], hasProvider: boolean): readonly QueryResult[] {
   return answers.flatMap(({ question, answer }) => {
     if (!('path' in question)) return { question, answer };
     const isList = question.method === 'GET' && peopleLists.test(question.path) && question.headers === undefined;
     if (isList || migratedCredentials.has(question.credential ?? '')) return [];
+    if (isPersonsKey(question.credential) && question.path === '/api/v1/session')
+      return { question, answer: JSON.parse(JSON.stringify(answer), withoutName) as unknown };
     if (!hasProvider && question.path.startsWith('/api/v1/api-keys/'))
       return { question, answer: JSON.parse(JSON.stringify(answer), asSuspended) as unknown };
     if (!question.path.startsWith('/api/v1/users/')) return { question, answer };
