@@ -19,7 +19,7 @@ export interface Methods {
   }, options?: CallOptions) => Promise<BatchResults>;
   /** List the links of a creator. */
   readonly listLinks: (input: {
-    /** The creator. */
+    /** The creator. Only a request that selects a team can omit it. */
     readonly creatorId: string;
     /** Maximum page size. Any page may be shorter. */
     readonly limit?: number | undefined;
@@ -3026,6 +3026,8 @@ export interface LinkSelectionPurge {
   readonly everything?: boolean;
   /** The owner of the links. An application can omit it, but the request then fails if the key may change matching links of other owners. An administrator must specify it, select a team or pass `allOwners`. */
   readonly creatorId?: string;
+  /** Takes `creatorId` as it is stored, even if it also names a person. */
+  readonly literal?: boolean;
   /** Selects among the links of all owners. Requires an administrator. */
   readonly allOwners?: boolean;
   /** Lists the links, and erases nothing. */
@@ -3469,7 +3471,7 @@ export interface PurgedLink {
 export interface PurgedLinks {
   /** The links that this request erased, or would erase. */
   readonly codes: ReadonlyArray<string>;
-  /** The selected owner, and the creator IDs that were merged into them. With `allOwners`, the owners of the links in `codes`. */
+  /** The owners of the links in `codes`. With `everything`, the selected owner and the creator IDs that were merged into them. */
   readonly creatorIds?: ReadonlyArray<string>;
   /** The blocked links that remain. Only an administrator can erase them. */
   readonly blockedCodes: ReadonlyArray<string>;

@@ -3,7 +3,7 @@
 // it loses them unless it moves too. Repeating a transfer continues it.
 import type { Methods, SharedReport } from './api.gen.ts';
 import { isItemRejected } from './each-item.ts';
-import { ifPermitted } from './errors.ts';
+import { hasStatus } from './errors.ts';
 import { remainingAliases } from './link-aliases.ts';
 import { allSharedReports } from './shared-reports.ts';
 import { noProgress, previewTransfer, transferLinks } from './transfer-links.ts';
@@ -91,9 +91,15 @@ async function affectedReports(
   { blocked, removed, failures }: TransferProgress,
 ): Promise<readonly SharedReport[]> {
   const staying = new Set<string | undefined>([...blocked, ...removed, ...failures.map(({ code }) => code)]);
-  const reports = (await ifPermitted(allSharedReports(api))) ?? [];
-  return reports.filter(
-    ({ creatorId, code, status }) =>
-      owners.some((owner) => owner === creatorId) && !staying.has(code) && status !== 'issuerUnauthorized',
-  );
+  const lists = await Promise.all(owners.map(async (owner) => reportsOf(api, owner)));
+  return lists.flat().filter(({ code, status }) => !staying.has(code) && status !== 'issuerUnauthorized');
+}
+
+/** Without a filter, the list would cover the selected team. An owner who has nothing left may be unknown. */
+async function reportsOf(api: Methods, owner: string): Promise<readonly SharedReport[]> {
+  const reports = await allSharedReports(api, { owner }).catch((error: unknown) => {
+    if (hasStatus(error, 403) || hasStatus(error, 422)) return [];
+    throw error;
+  });
+  return reports.filter(({ creatorId }) => creatorId === owner);
 }

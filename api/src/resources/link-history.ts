@@ -141,6 +141,7 @@ export const linkHistoryOperations = {
           .describe(
             'The owner of the links. An application can omit it, but the request then fails if the key may change matching links of other owners. An administrator must specify it, select a team or pass `allOwners`.',
           ),
+        literal: z.boolean().optional().describe('Takes `creatorId` as it is stored, even if it also names a person.'),
         allOwners: z.boolean().optional().describe('Selects among the links of all owners. Requires an administrator.'),
         dryRun: z.boolean().optional().describe('Lists the links, and erases nothing.'),
         cursor,
@@ -156,7 +157,7 @@ export const linkHistoryOperations = {
             .array(z.string())
             .optional()
             .describe(
-              'The selected owner, and the creator IDs that were merged into them. With `allOwners`, the owners of the links in `codes`.',
+              'The owners of the links in `codes`. With `everything`, the selected owner and the creator IDs that were merged into them.',
             ),
           blockedCodes: z
             .array(linkCode)

@@ -175,7 +175,7 @@ export const linkOperations = {
     parameters: {
       creatorId: z
         .string('is required; to list the links of all creators, use GET /api/v1/links:search')
-        .describe('The creator.'),
+        .describe('The creator. Only a request that selects a team can omit it.'),
       limit: pageLimit(1, limits.listMaxLinks),
       cursor,
     },

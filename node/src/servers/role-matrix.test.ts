@@ -51,7 +51,15 @@ const allowed: Record<Role, Partial<Record<LinkOperation['needs'], Cases>>> = {
 };
 
 /** These requests name no owner and no link, so they cover only the selected team. */
-const lists = new Set(['listTrash', 'searchLinks', 'listTags', 'exportLinks', 'exportClicks', 'listAttention']);
+const lists = new Set([
+  'listTrash',
+  'searchLinks',
+  'listTags',
+  'listCreators',
+  'exportLinks',
+  'exportClicks',
+  'listAttention',
+]);
 
 const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;
 const url = 'https://example.com/';

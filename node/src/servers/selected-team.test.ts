@@ -4,6 +4,7 @@
 import type { Operation } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
 import type { Methods } from '@shortlink/client/api.gen.ts';
+import { previewOwners } from '@shortlink/client/transfer-owners.ts';
 import { roles } from '@shortlink/common/people/roles.ts';
 import { expect, test } from 'vitest';
 import { runCli } from '../cli/testing/fake-io.ts';
@@ -38,7 +39,7 @@ const selections: Readonly<Record<string, (api: Methods, filter: Filter) => Prom
 
 /** These always cover one owner. */
 const lookups: typeof selections = {
-  listLinks: async (api, { creatorId = 'team:bakery' }) => api.listLinks({ creatorId }),
+  listLinks: async (api, filter) => api.listLinks(filter as Required<Filter>),
   findLink: async (api, filter) => api.findLink({ ...filter, externalId: 'order' }),
 };
 
@@ -79,7 +80,8 @@ async function start() {
     }
     const session = { ...(await signedIn(node, role, [`${role}s`, 'bakers'])).session.headers };
     if (kind === 'session') return session;
-    return bearer((await clientOf(node.origin, session).createPersonalKey({ body: { name: 'laptop' } })).token);
+    const body = { name: 'laptop', team: kind === 'personal team key' ? 'bakery' : undefined };
+    return bearer((await clientOf(node.origin, session).createPersonalKey({ body })).token);
   };
   return { ...fixture, bearer, headersOf };
 }
@@ -91,7 +93,7 @@ test('the table has every operation with an owner filter', () => {
   expect(Object.keys({ ...selections, ...lookups })).toEqual(expect.arrayContaining(filtering));
 });
 
-test.each(['session', 'personal key', 'application key', 'team key'])(
+test.each(['session', 'personal key', 'personal team key', 'application key', 'team key'])(
   'a selected team is the default selection of a %s in every role',
   async (kind) => {
     const { node, headersOf } = await start();
@@ -107,7 +109,8 @@ test.each(['session', 'personal key', 'application key', 'team key'])(
         expect(await teamsIn(select(selecting, {})), label).toBe('bakery');
         for (const api of [plain, selecting])
           expect(await teamsIn(select(api, florist)), label).toBe(isLimited ? 403 : 'florist');
-        if (name in selections)
+        if (kind === 'personal team key') expect(await teamsIn(select(plain, {})), label).toBe('bakery');
+        else if (name in selections)
           expect(await teamsIn(select(plain, {})), label).toBe(isLimited ? own : 'bakery,florist');
       }
       expect(await teamsIn(selecting.listCreators({})), role).toBe('bakery');
@@ -119,6 +122,21 @@ test.each(['session', 'personal key', 'application key', 'team key'])(
     }
   },
 );
+
+test.each(['session', 'personal team key', 'team key'])('a purge with a %s covers the selected team', async (kind) => {
+  const { node, headersOf } = await start();
+  const selection = kind === 'personal team key' ? {} : { 'x-shortlink-team': 'bakery' };
+  const api = clientOf(node.origin, { ...(await headersOf(kind, 'admin')), ...selection });
+  expect(await statusOf(api.purgeLinks({ body: { tag, allOwners: true } }))).toBe(422);
+  expect(await teamsIn(api.purgeLinks({ body: { tag } }))).toBe('bakery');
+});
+
+test('a transfer with the key of one team finds the reports of another', async () => {
+  const { node, headersOf } = await start();
+  const api = clientOf(node.origin, await headersOf('personal team key', 'editor'));
+  const { reports } = await previewOwners(api, ['team:florist'], { to: 'team:bakery' });
+  expect(reports).toMatchObject([{ creatorId: 'team:florist' }]);
+});
 
 test('tokens cannot select a team, and cover what they may read', async () => {
   const { api, node, bearer } = await start();
@@ -189,4 +207,38 @@ test('a caller who is limited to one owner sees only the domains that accept the
   expect(await listed(await headersOf('session', 'viewer'))).toBe(
     'default,bakery.example,florist.example,former.example',
   );
+});
+
+test('a member cannot tell the domain of another customer from an unknown one, unless they have links on it', async () => {
+  const { api, node, headersOf } = await start();
+  const member = clientOf(node.origin, await headersOf('application key', 'member'));
+  const { id } = await member.createSharedReport({ body: { tag, allDomains: true } });
+  const requests: Readonly<Record<string, (domain: string) => Promise<unknown>>> = {
+    brand: async (domain) => member.getDomainBrand({ domain }),
+    search: async (domain) => member.searchLinks({ domain }),
+    export: async (domain) => member.exportLinks({ domain }),
+    clicks: async (domain) => member.getClicks({ domain }),
+    clickExport: async (domain) => member.exportClicks({ domain, rows: 'links' }),
+    attention: async (domain) => member.listAttention({ domain, view: 'all' }),
+    report: async (domain) => member.createSharedReport({ body: { tag, domain } }),
+    reportBrand: async (brandDomain) => member.createSharedReport({ body: { tag, allDomains: true, brandDomain } }),
+    reportChange: async (domain) => member.updateSharedReport({ id, body: { domain } }),
+  };
+  await api.putDomain({ domain: 'former.example', body: {} });
+  await api.createLink({ body: { url, domain: 'former.example' } });
+  await api.deleteDomain({ domain: 'former.example' });
+  for (const [name, request] of Object.entries(requests)) {
+    const outcome = async (domain: string) =>
+      request(domain).then(
+        () => 200,
+        async (error: Error) => [await statusOf(Promise.reject(error)), error.message.replace(domain, '')],
+      );
+    for (const domain of ['florist.example', 'former.example'])
+      expect(await outcome(domain), `${name} ${domain}`).toEqual(await outcome('unknown.example'));
+    expect(await outcome('bakery.example'), name).not.toContainEqual(expect.stringMatching(/not (found|configured)/));
+  }
+  const { code } = await api.findLink({ externalId: 'order', creatorId: 'team:florist' });
+  await api.transferLink({ body: { code, creatorId: 'app-key' } });
+  expect((await member.searchLinks({ domain: 'florist.example' })).links).toMatchObject([{ code }]);
+  expect(await statusOf(member.getDomainBrand({ domain: 'florist.example' }))).toBe(200);
 });

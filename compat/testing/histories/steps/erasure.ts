@@ -35,9 +35,12 @@ function ofOwner(turn: Turn, creatorId: string, { body, flags, includes }: Selec
   const deleted = humans.flatMap((one) => one.formerEntries).findLast(({ id }) => `user:${id}` === creatorId)?.listed;
   const formerIds = listed ? listed.formerCreatorIds : deleted?.formerIds?.map((id) => `user:${id}`);
   const creatorIds = [creatorId, ...(formerIds ?? [])];
+  // An address or a former ID can also name a person.
+  const mayBeAmbiguous = creatorId.includes('@') || (listed === undefined && creatorId.startsWith('user:'));
+  const isLiteral = mayBeAmbiguous && turn.hasRelease('unreleased');
   return {
-    body: { ...body, creatorId },
-    flags: [...flags, '--creator-id', creatorId],
+    body: { ...body, creatorId, ...(isLiteral && { literal: true }) },
+    flags: [...flags, '--creator-id', creatorId, ...(isLiteral ? ['--literal'] : [])],
     includes: (link) => creatorIds.includes(link.fields.creatorId) && includes(link),
   };
 }

@@ -98,10 +98,11 @@ export function newAuthenticator(
       load: () => undefined,
       authenticate: () => granted,
       authorize: () => granted,
-      principalOf: ({ team }) =>
-        team === undefined
-          ? principal
-          : { ...principal, creatorId: teamNameOf(teamPrefix + team) && teamPrefix + team },
+      principalOf: ({ team }) => {
+        if (team === undefined) return principal;
+        const creatorId = teamNameOf(teamPrefix + team) && teamPrefix + team;
+        return { ...principal, creatorId, selectedOwner: creatorId };
+      },
       rejectionOf: () => missingToken(),
       issuersOf: async () => [],
       staticGrants: () => [],

@@ -49,6 +49,7 @@ export function callerOf(principal: Principal): Caller {
     writeOwner,
     creatorId,
     memberId,
+    selectedOwner: principal.selectedOwner,
     issuerCreatorId,
     personCreatorId,
     isAdmin,

@@ -33,7 +33,7 @@ export interface Principal {
   readonly creatorId?: string | undefined;
   /** Set if the request selected a team: the principal's own creator ID, which the team's ID has replaced. */
   readonly memberId?: string | undefined;
-  /** Set if the request selected a team: its creator ID, to which lists and reports are limited by default. */
+  /** The creator ID of the team that the request or its personal key selects. It limits lists and reports by default. */
   readonly selectedOwner?: string | undefined;
   /** Set for a signed token: the creator ID of its issuer, which an owner grant may have replaced. */
   readonly issuerCreatorId?: string | undefined;

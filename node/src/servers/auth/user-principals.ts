@@ -47,7 +47,9 @@ export function principalOfKey(
   const own = principalOfApiKey(isHeld ? limitedTo(key, role) : { ...key, role, creatorId: creatorIdOf(user) });
   const principal = { ...own, name: person.name, user: person.user, personCreatorId: person.personCreatorId, isHeld };
   const team = isHeld ? undefined : teamNameOf(key.creatorId);
-  return team === undefined ? principal : actingFor(teams, team, principal);
+  if (team === undefined) return principal;
+  const acting = actingFor(teams, team, principal);
+  return acting && { ...acting, selectedOwner: acting.creatorId };
 }
 
 /** Returns a held key with only the permissions that its holder's role also has. */

@@ -65,6 +65,7 @@ import { webhookHandlers } from './events/webhook-handlers.ts';
 import { banHandlers } from './links/ban-handlers.ts';
 import { domainHandlers } from './links/domain-handlers.ts';
 import { domainSiteHandlers } from './links/domain-site-handlers.ts';
+import { hidingDomains } from './links/hidden-domains.ts';
 import { importExportHandlers } from './links/import-export-handlers.ts';
 import { linkControlHandlers } from './links/link-control-handlers.ts';
 import { linkHandlers } from './links/link-handlers.ts';
@@ -145,7 +146,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     setHeader('location', `${liveLocation(services.live, requestHead(message))}${path}${query && `?${query}`}`);
     setHeader('access-control-allow-origin', '*');
   };
-  return {
+  return hidingDomains(services, {
     ...linkHandlers(services, shortUrls, localUrls),
     ...linkHistoryHandlers(services.links, services.owners, shortUrls),
     ...linkControlHandlers(services, shortUrls),
@@ -192,5 +193,5 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     listRoomMembers: redirectToLive,
     getDescription: async () =>
       (document ??= new JsonText(JSON.stringify(portableDocument(openApiDocument(operations))))),
-  };
+  });
 }

@@ -16,7 +16,7 @@ import type { Purged } from './retention/purge-link.ts';
 
 export interface PurgedLinks extends Purged {
   readonly codes: readonly string[];
-  /** The selected owner with their former IDs, or else the owners of `codes`. */
+  /** The owners of `codes`. An erasure of everything names all IDs whose statistics it erases. */
   readonly creatorIds: readonly string[];
   /** The blocked links that were kept, because the caller is not an administrator. */
   readonly blockedCodes: readonly string[];
@@ -65,9 +65,9 @@ export async function purgeMatching(
     ...remainingCopies(context),
     codes,
     creatorIds:
-      selection.creatorId === undefined
-        ? [...new Set(ownersByCode.values())]
-        : [selection.creatorId, ...selection.formerIds],
+      query.everything === true && selection.creatorId !== undefined
+        ? [selection.creatorId, ...selection.formerIds]
+        : [...new Set(ownersByCode.values())],
     blockedCodes: [...blockedCodes],
     warnings: [
       ...(query.cursor === undefined ? selection.warnings : []),

@@ -39,7 +39,7 @@ export interface PurgeSelection {
 
 /** What the people, teams and keys know about a creator ID. */
 export interface PurgeOwners {
-  /** Whether the owner exists even without links. */
+  /** Whether anything or anyone has the creator ID. */
   exists(creatorId: string, options: WriteOptions): Promise<boolean>;
   /** `reused` are the former IDs under which someone else writes. */
   formerIdsOf(creatorId: string, options: WriteOptions): Promise<Record<'own' | 'reused', readonly string[]>>;
@@ -76,6 +76,7 @@ export async function selectionOf(
     const message = `erasing an owner requires feature level ${erasureLevel}, but the cluster is at level ${level}; upgrade all nodes, and raise the level`;
     throw new ServiceError('preconditionFailed', message);
   }
+  if (creatorId !== undefined && query.cursor === undefined) await requireOwner(creatorId, options);
   const former =
     creatorId !== undefined && isAdmin(options) ? await options.owners?.formerIdsOf(creatorId, options) : undefined;
   return {
@@ -92,13 +93,20 @@ export async function selectionOf(
   };
 }
 
+/** Any text is a valid creator ID, so a mistyped one would otherwise be confirmed as erased. */
+async function requireOwner(creatorId: string, options: PurgeOptions): Promise<void> {
+  if (creatorId === options.actor?.creatorId || (await options.owners?.exists(creatorId, options)) !== false) return;
+  const message = `nothing was erased, because no person, team, key, link or click has the owner "${creatorId}"; check its spelling`;
+  throw new ServiceError('invalid', message, { field: 'creatorId', reason: 'unknownOwner' });
+}
+
 /** An administrator's own links are rarely the ones that are meant, so only a selected team serves as a default. */
 function namedOwner({ creatorId, allOwners, everything }: PurgeQuery, { actor }: WriteOptions): string | undefined {
   if (everything === true && creatorId === undefined)
     throw new ServiceError('invalid', 'specify the owner to erase with creatorId (--creator-id)', {
       field: 'creatorId',
     });
-  const owner = creatorId ?? (actor?.memberId === undefined ? undefined : actor.creatorId);
+  const owner = creatorId ?? actor?.selectedOwner;
   if ((owner === undefined) !== (allOwners === true)) {
     const message =
       owner === undefined

@@ -12,10 +12,8 @@ import type { Timers } from '../../ports/clock.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { LinkFilter } from '../../ports/search-index.ts';
 import type { CallOptions } from '../../ports/shards.ts';
-import { overviewSeries } from '../analytics/click-storage/click-series.ts';
 import { eraseOwnerClicks } from '../analytics/click-storage/erase-clicks.ts';
 import { eraseOwnerReports } from '../analytics/shared-reports/storage/report-records.ts';
-import { getRecords } from '../records/record-batches.ts';
 import { toBase64Url } from '../shared/base64url.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
@@ -75,7 +73,6 @@ export async function takeStep(
   const sourcesOf = (owner: string | undefined): Steps =>
     linkSources(context, { ...selection, creatorId: owner }, options);
   const steps = [
-    ownerCheck(context, selection, options),
     sourcesOf(creatorId),
     ...formerIds.map((id, i) => mapSteps(`former${i}`, sourcesOf(id))),
     selection.mayMeanOthers
@@ -125,28 +122,6 @@ function rejectOthers(selection: PurgeSelection, { links = [], ...rest }: StepRe
 
 function invalidCursor(): ServiceError {
   return new ServiceError('invalid', 'invalid cursor; pass nextCursor from the previous response', { field: 'cursor' });
-}
-
-/** Any text is a valid creator ID, so a mistyped one would otherwise be confirmed as erased. */
-function ownerCheck(context: PurgeContext, { creatorId }: PurgeSelection, options: PurgeOptions): Steps {
-  if (creatorId === undefined || creatorId === options.actor?.creatorId) return {};
-  const reading = linearizable(options);
-  return {
-    owner: async (cursor) => {
-      const page = await listAcrossShards(context, { creatorId, limit: 1, cursor }, reading);
-      if (page.links.length > 0) return { skips: 1 };
-      if (page.cursor !== undefined) return { position: page.cursor };
-      const heads = await getRecords(context.shards, 'seriesHead', [overviewSeries(creatorId)], reading);
-      return { skips: heads.size > 0 || (await options.owners?.exists(creatorId, options)) === true ? 1 : 0 };
-    },
-    formerOwner: async (cursor) => {
-      const page = await listTrash(context, { creatorId, limit: 1, cursor }, reading);
-      if (page.removals.length > 0) return {};
-      if (page.cursor !== undefined) return { position: page.cursor };
-      const message = `nothing was erased, because no person, team, key, link or click has the owner "${creatorId}"; check its spelling`;
-      throw new ServiceError('invalid', message, { field: 'creatorId', reason: 'unknownOwner' });
-    },
-  };
 }
 
 function linkSources(context: PurgeContext, selection: PurgeSelection, options: CallOptions): Steps {

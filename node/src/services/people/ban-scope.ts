@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which creator IDs belong to the ban of an owner. Adding, previewing and lifting a ban, and the scan of its links,
 // all expand the same name in the same way.
-import { userIdOf } from '@shortlink/common/people/user-ids.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
+import { personPrefix } from '@shortlink/common/people/owner-names.ts';
+import { creatorIdOf, userIdOf } from '@shortlink/common/people/user-ids.ts';
 import type { BanService } from '../links/bans/bans.ts';
 import { bannedValues } from '../links/write/restrictions.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
@@ -10,6 +12,7 @@ import type { PeopleStores } from './directory.ts';
 import { isUnresolved } from './owners.ts';
 import type { Owners, ResolvedOwner } from './owners.ts';
 import { addressIn, union } from './user-record.ts';
+import type { User } from './users.ts';
 
 export interface BanStores extends PeopleStores {
   readonly bans: BanService;
@@ -52,7 +55,13 @@ export async function banScopeOf(
   const personIds = person === undefined ? [] : (await belongingsOf(stores, person, options)).creatorIds;
   const banned = bannedValues(await stores.bans.list(options), 'owner');
   // The name may itself be a creator ID, or have a ban from before it selected this owner.
-  const own = union([value], addressIn(text) !== undefined || banned.includes(text) ? [text] : [], personIds);
+  const address = addressIn(text);
+  const typed = banned.includes(text) ? [text] : [];
+  for (const id of address === undefined ? [] : union([text, address]))
+    if (await owners.isInUse(id, options)) typed.push(id);
+  // Whichever name lifts a ban, it also lifts what the person's address has added.
+  const confirmed = person && stores.users.confirmedAddressOf(person);
+  const own = union([value], typed, personIds, banned.filter(sharesAddressWith([confirmed])));
   const directory = await directoryAt(stores, [...own, person?.email], options);
   const others = directory.people
     .filter(({ id }) => id !== person?.id)
@@ -64,7 +73,7 @@ export async function banScopeOf(
     foreign,
     banned,
   );
-  const covered = union(own, known.filter(sharesAddressWith(own))).filter(
+  const covered = union(own, known.filter(sharesAddressWith([text, ...own]))).filter(
     (id) => id === value || person === undefined || !foreign.includes(id),
   );
   const isShared = sharesAddressWith([text, value, person?.email]);
@@ -79,6 +88,28 @@ export async function banScopeOf(
     uncovered: related.filter((id) => !covered.includes(id) && !banned.includes(id)),
     isPerson: person !== undefined,
   };
+}
+
+/**
+ * Rejects a new address for a banned person, if only the present one ties a banned creator ID to them.
+ * @throws ServiceError preconditionFailed
+ */
+export async function checkBanFollows(
+  stores: BanStores,
+  person: User,
+  email: string,
+  options: WriteOptions,
+): Promise<void> {
+  const banned = bannedValues(await stores.bans.list(options), 'owner');
+  if (!banned.includes(creatorIdOf(person)) || addressIn(email) === addressIn(person.email)) return;
+  const { creatorIds } = await belongingsOf(stores, person, options);
+  const { spellings } = await banScopeOf(stores, `${personPrefix}${person.id}`, false, options);
+  const left = spellings.find(
+    (id) => banned.includes(id) && !sharesAddressWith(creatorIds)(id) && !creatorIds.includes(id),
+  );
+  if (left === undefined) return;
+  const message = `the ban of this person also covers the creator ID "${left}", which a new address would leave behind; first lift the ban, or merge that creator ID into the person`;
+  throw new ServiceError('preconditionFailed', message, { field: 'email' });
 }
 
 function sharesAddressWith(texts: readonly (string | undefined)[]): (text: string | undefined) => boolean {

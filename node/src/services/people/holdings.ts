@@ -6,6 +6,8 @@ import { limits } from '@shortlink/common/limits.ts';
 import { creatorIdOf, normalAddress, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import { WebhookRecords } from '../admin/webhooks/webhook-records.ts';
+import { overviewSeries } from '../analytics/click-storage/click-series.ts';
+import { findSeries } from '../analytics/clicks/read/read-series.ts';
 import { findReports, reportStore } from '../analytics/shared-reports/storage/report-records.ts';
 import type { StoredReport } from '../analytics/shared-reports/storage/report-records.ts';
 import type { BanService } from '../links/bans/bans.ts';
@@ -15,6 +17,7 @@ import type { LinksService } from '../links/links.ts';
 import { bannedValues } from '../links/write/restrictions.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
+import { retryMoved } from '../shared/find-shard.ts';
 import { creatorIdIn, isUnrevoked } from './api-keys.ts';
 import type { ApiKey } from './api-keys.ts';
 import { directoryAt } from './directory.ts';
@@ -83,6 +86,19 @@ export async function hasRemovedLinks(
     cursor = page.cursor;
   } while (cursor !== undefined);
   return false;
+}
+
+/** Whether a creator has clicks. An erasure leaves the head of their series, so it counts too, and can be repeated. */
+export async function hasClicks(
+  { shards }: ServiceDependencies,
+  creatorId: string,
+  options: WriteOptions,
+): Promise<boolean> {
+  return retryMoved(async () => {
+    for await (const { found } of findSeries(shards, [overviewSeries(creatorId)], () => linearizable(options)))
+      if (found.some(({ head, entries }) => head.revision > 0 || entries.length > 0)) return true;
+    return false;
+  });
 }
 
 /** `heirIds` are the user IDs of the person who would get the holdings, if that person exists. */

@@ -18,7 +18,7 @@ import { isEnabled } from './directory.ts';
 import { inheritReports } from './held-keys.ts';
 import { bindKey } from './key-migration.ts';
 import { hasPeopleLevel } from './people-level.ts';
-import { describePerson, listedAt, nextIdAt, requirePerson } from './people.ts';
+import { describeAddressee, listedAt, nextIdAt, requirePerson } from './people.ts';
 import type { NewSession } from './sessions.ts';
 import { personSuspension } from './suspensions.ts';
 import { deleteSessions, endInvalidInvitations } from './user-lifecycle.ts';
@@ -107,7 +107,7 @@ export class Invitations {
     if (stored.invited?.sessionEpoch !== user.invited?.sessionEpoch)
       throw new ServiceError(
         'conflict',
-        `the address ${address} already belongs to ${stored.name}; create a new invitation for that person instead`,
+        `the address ${address} already belongs to ${describeAddressee(stored)}; create a new invitation for that person instead`,
         { field: 'email' },
       );
     for (const team of teams) await stores.teams.addMember(team, creatorIdOf(user), options);
@@ -154,7 +154,7 @@ export class Invitations {
     const listed = await listedAt(this.#stores, [address], options);
     const other = listed.find((one) => one.id !== id && !users.hasUnverifiedAddress(one));
     if (other !== undefined && !listed.some((one) => one.id === id)) {
-      const message = `the address ${address} already belongs to ${describePerson(other)}; merge the two if they are one person`;
+      const message = `the address ${address} already belongs to ${describeAddressee(other)}; merge the two if they are one person`;
       throw new ServiceError('conflict', message, { field: 'email' });
     }
     if (role === 'admin') await endInvalidInvitations(this.#stores, person, options);

@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resolves the text that names an owner, once, when a request arrives. Text in the form of an address, a user ID or a team
-// selects that owner, or the request fails. It stays a literal creator ID only in an import, in the links and filters of a
-// program, and if stored data already has it. docs/spec/people.md has the rules, and owner-fields.ts applies them to HTTP.
+// selects that owner, or the request fails, as does a misspelling of those forms. It stays a literal creator ID only in an
+// import, in the links and filters of a program, and if stored data already has it. docs/spec/people.md has the rules, and
+// owner-fields.ts applies them to HTTP.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { isPersonName, literalWarning, parseOwner, personPrefix } from '@shortlink/common/people/owner-names.ts';
 import type { OwnerName } from '@shortlink/common/people/owner-names.ts';
 import { teamNamePattern, teamPrefix } from '@shortlink/common/people/team-names.ts';
 import { creatorIdOf, userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { shortened } from '../../ports/deadline.ts';
+import { isCreatorId } from '../links/fields/link-fields.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { Viewer, WriteOptions } from '../shared/dependencies.ts';
 import { ifAvailable } from '../shared/if-available.ts';
 import { isUnrevoked } from './api-keys.ts';
 import { directoryAt, isEnabled } from './directory.ts';
 import { isOwnerIdOfPerson } from './held-keys.ts';
-import { adoptableAt, countLinks, hasRemovedLinks, reportsOf } from './holdings.ts';
+import { adoptableAt, countLinks, hasClicks, hasRemovedLinks, reportsOf } from './holdings.ts';
 import type { Holdings, OwnerServices } from './holdings.ts';
 import { mergePeople } from './merge-people.ts';
 import type { MergePage, MergeRequest } from './merge-people.ts';
@@ -24,10 +26,11 @@ import type { User } from './users.ts';
 
 /**
  * - `filter` selects links, and `link` is the owner of a new one.
+ * - `purge` is a filter that accepts no second meaning.
  * - `recipient` receives existing links, a permission or a ban.
  * - `import` never fails, and keeps an ID under which an earlier import has created links.
  */
-export type OwnerUse = 'filter' | 'link' | 'recipient' | 'import';
+export type OwnerUse = 'filter' | 'purge' | 'link' | 'recipient' | 'import';
 
 export interface ResolveOptions extends WriteOptions {
   readonly viewer: Viewer;
@@ -48,16 +51,33 @@ const optionalLimit = { share: 0.5, maxMs: 2000 };
 export function needsLookup(text: string, use: OwnerUse, viewer: Viewer): boolean {
   // Programs put the addresses and IDs of their own customers into links and filters.
   const isExact = use === 'import' || (viewer.isProgram === true && use !== 'recipient');
-  const { kind } = parseOwner(text);
+  const misspelt = misspeltKind(text);
+  if (misspelt === 'user') return use !== 'import' && viewer.isProgram !== true;
+  const kind = misspelt ?? parseOwner(text).kind;
   if (kind === 'address') return !isExact;
-  if (kind === 'team') return seesAllLinks(viewer) && (!isExact || use === 'filter');
+  if (kind === 'team') return seesAllLinks(viewer) && (!isExact || use === 'filter' || use === 'purge');
   if (kind !== 'literal') return true;
-  return !isExact && (isBareId(text) || (use !== 'link' && seesAllLinks(viewer) && bareTeamName(text) !== undefined));
+  return (
+    !isExact &&
+    (bareIdIn(text) !== undefined || (use !== 'link' && seesAllLinks(viewer) && bareTeamName(text) !== undefined))
+  );
 }
 
-/** Whether the text has the form in which the list of people shows an ID. */
-export function isBareId(text: string): boolean {
-  return userIdOf(userPrefix + text) !== undefined;
+/** Returns the ID in text that has the form in which the list of people shows it. */
+export function bareIdIn(text: string): string | undefined {
+  return userIdOf(userPrefix + text.trim().toLowerCase());
+}
+
+/** Returns the form that a text resembles without having it, as `Team:Sales` and `Ann <ann@example.com>` do. */
+export function misspeltKind(text: string): 'team' | 'user' | 'address' | undefined {
+  if (parseOwner(text).kind !== 'literal') return undefined;
+  const prefix = /^\s*(team|user|person|mailto)\s*:/i.exec(text)?.[1]?.toLowerCase();
+  if (prefix === 'team' || prefix === 'user') return prefix;
+  const pasted = text
+    .slice(text.lastIndexOf('<') + 1)
+    .trim()
+    .replace(/>?[,;]?$/, '');
+  return prefix !== undefined || addressIn(pasted) !== undefined ? 'address' : undefined;
 }
 
 /** Whether `Owners.resolve` has failed because a name selects no owner, or several. */
@@ -78,7 +98,7 @@ export class Owners {
     const isOwn = use !== 'recipient' && text === options.actor?.creatorId;
     if (isOwn || !needsLookup(text, use, options.viewer)) return literal;
     const name = parseOwner(text);
-    if (use === 'recipient' || name.kind === 'address' || isPersonName(text))
+    if (use === 'recipient' || use === 'purge' || name.kind === 'address' || isPersonName(text))
       return this.#resolve(text, name, use, options);
     // The other forms are stored as they are, so links stay available while the shard of a user or a team is not.
     const optional = shortened(this.#services.clock, options, optionalLimit);
@@ -116,7 +136,8 @@ export class Owners {
     }
     const name = parseOwner(text);
     const asAdmin = { ...options, viewer: { seesPeople: true } };
-    if (name.kind === 'team') return (await this.resolve(text, 'recipient', asAdmin)).person;
+    if (name.kind === 'team' || misspeltKind(text) !== undefined)
+      return (await this.resolve(text, 'recipient', asAdmin)).person;
     const people = await this.#named(text, name, asAdmin);
     const [person] = people;
     if (person === undefined && name.kind === 'literal') return undefined;
@@ -150,16 +171,30 @@ export class Owners {
       : this.#services.users.find(id, linearizable(options));
   }
 
-  /** Whether a team, a key, a shared report or a person, even a deleted one, has the creator ID. */
+  /** Whether the creator ID is in use, or a team or a person, even a deleted one, has it. */
   async exists(creatorId: string, options: WriteOptions): Promise<boolean> {
-    const { teams, users, apiKeys } = this.#services;
+    const { teams, users } = this.#services;
     const name = parseOwner(creatorId);
     return (
+      (await this.isInUse(creatorId, options)) ||
       (name.kind === 'team' && (await teams.find(name.name, linearizable(options))) !== undefined) ||
       (name.kind === 'user' && (await users.isTaken(name.id, options))) ||
-      (await this.personWith(creatorId, options)) !== undefined ||
-      (await apiKeys.listService(options)).some((key) => key.creatorId === creatorId) ||
-      (await reportsOf(this.#services, (id) => id === creatorId, options)).length > 0
+      (await this.personWith(creatorId, options)) !== undefined
+    );
+  }
+
+  /** Whether a link in any state, a click, an unrevoked key or a shared report has the creator ID. */
+  async isInUse(creatorId: string, options: WriteOptions): Promise<boolean> {
+    if (!isCreatorId(creatorId)) return false;
+    if ((await this.ownsLinks(creatorId, options)) || (await hasClicks(this.#services, creatorId, options)))
+      return true;
+    const { apiKeys } = this.#services;
+    const address = addressIn(creatorId);
+    const keys = await (address === undefined ? apiKeys.listService(options) : apiKeys.listAt([address], options));
+    return (
+      keys.some((key) => key.creatorId === creatorId && isUnrevoked(key)) ||
+      (await reportsOf(this.#services, (id) => id === creatorId, options)).length > 0 ||
+      hasRemovedLinks(this.#services, creatorId, options)
     );
   }
 
@@ -207,9 +242,15 @@ export class Owners {
     const literal = { creatorId: text };
     const people = await this.#named(text, name, options);
     // An address stays a person's owner ID after it has passed to a colleague, and their links are stored under it.
-    const owner = use === 'recipient' ? undefined : people.find((user) => creatorIdOf(user) === text);
+    const owner =
+      use === 'recipient' || use === 'purge' ? undefined : people.find((user) => creatorIdOf(user) === text);
     const person = owner ?? (people.length === 1 ? people[0] : undefined);
     if (person !== undefined) return this.#found(text, person, use, options);
+    if (misspeltKind(text) !== undefined) {
+      if (await this.#mayStayLiteral(text, people, use, options)) return literal;
+      const forms = `an address alone, ${personPrefix}ID or ${teamPrefix}NAME, in lower case and without spaces`;
+      throw unknownOwner(`"${text}" is not a valid name of an owner; specify ${forms}`);
+    }
     if (name.kind === 'literal') {
       const team = bareTeamName(text);
       const isTeam = team !== undefined && (await teams.find(team, linearizable(options))) !== undefined;
@@ -226,7 +267,7 @@ export class Owners {
     if (name.kind === 'user' && (isProgram || use === 'import' || (await users.isTaken(name.id, options))))
       return literal;
     if (!(await this.#mayStayLiteral(text, people, use, options))) throw await this.#unresolved(text, people, options);
-    if (use === 'filter' && !isPersonName(text)) return literal;
+    if ((use === 'filter' || use === 'purge') && !isPersonName(text)) return literal;
     return { ...literal, warning: `${problemOf(text, people, options.viewer)}, so it is a literal creator ID` };
   }
 
@@ -240,8 +281,18 @@ export class Owners {
     // New links never go to a former ID, and a caller who is limited to their own links can only mean those.
     const isFormerId = use === 'link' && union(ownerIdsOf(person), principalIdsOf(person)).includes(text);
     const isSettled = found.creatorId === text || isFormerId || !seesAllLinks(options.viewer);
-    if (isSettled || !(await this.hasAnyLink(text, options))) return found;
-    const warning = `"${text}" has links of its own, so it is a literal creator ID; for ${person.name}, use ${personPrefix}${person.id}`;
+    if (isSettled) return found;
+    const advice = `for the person that it names, use ${personPrefix}${person.id}`;
+    if (use === 'purge') {
+      for (const id of union([text, addressIn(text)])) {
+        if (id === found.creatorId || !(await this.isInUse(id, options))) continue;
+        const message = `nothing was erased, because "${id}" is also a creator ID in use; ${advice}, and for that creator ID alone, pass literal (--literal)`;
+        throw new ServiceError('conflict', message, { field: 'creatorId' });
+      }
+      return found;
+    }
+    if (!(await this.hasAnyLink(text, options))) return found;
+    const warning = `"${text}" has links of its own, so it is a literal creator ID; ${advice}`;
     return { creatorId: text, warning };
   }
 
@@ -255,36 +306,33 @@ export class Owners {
     if (use === 'import' || options.hasCursor === true) return true;
     // The permissions of such a caller reject other owners, and nothing may reveal which of those exist.
     if (!seesAllLinks(options.viewer)) return use !== 'recipient' || !(text.includes('@') || isPersonName(text));
-    if (use === 'recipient' && (people.length > 0 || isPersonName(text))) return false;
-    if (await this.hasAnyLink(text, options)) return true;
-    const { apiKeys } = this.#services;
-    const address = addressIn(text);
-    const keys = await (address === undefined ? apiKeys.listService(options) : apiKeys.listAt([address], options));
-    if (keys.some((key) => key.creatorId === text && isUnrevoked(key))) return true;
-    // A repeated transfer can still move the reports of an owner whose links are gone.
-    return (await reportsOf(this.#services, (id) => id === text, options)).length > 0;
+    if ((use === 'recipient' || use === 'purge') && people.length > 0) return false;
+    if (use === 'recipient' && isPersonName(text)) return false;
+    return this.isInUse(text, options);
   }
 
-  /** An address selects the people there who have access, and the others only if there are none. */
+  /** An address selects the people there. Those without access give way only to someone whose address is confirmed. */
   async #named(text: string, name: OwnerName, options: ResolveOptions): Promise<readonly User[]> {
     const { users } = this.#services;
     if (!('address' in name)) {
-      const id = 'id' in name ? name.id : userIdOf(userPrefix + text);
+      const id = 'id' in name ? name.id : bareIdIn(text);
       const person = id === undefined ? undefined : await users.find(id, linearizable(options));
       return person === undefined ? [] : [person];
     }
-    const known = await this.#visibleAt(name.address, options);
+    const known = await this.#knownAt(name.address, options);
     const listed = known.filter((user) => addressIn(user.email) === name.address && !users.hasUnverifiedAddress(user));
     const admitted = listed.filter((user) => personSuspension(users, user) === undefined);
-    const selected = admitted.length > 0 ? admitted : listed;
-    return known.filter((user) => selected.includes(user) || user.creatorId === text);
+    const selected = admitted.some((user) => users.confirmedAddressOf(user) !== undefined) ? admitted : listed;
+    // The address must not pass to another person only because the caller cannot see the first.
+    const isVisible = (user: User): boolean => options.viewer.seesPeople || isEnabled(user);
+    const visible = selected.every(isVisible) ? selected : [];
+    return known.filter((user) => visible.includes(user) || (user.creatorId === text && isVisible(user)));
   }
 
-  async #visibleAt(address: string, options: ResolveOptions): Promise<readonly User[]> {
+  async #knownAt(address: string, options: ResolveOptions): Promise<readonly User[]> {
     const { users } = this.#services;
     const { viewer } = options;
-    if (seesAllLinks(viewer))
-      return (await users.knownAs([address], options)).filter((user) => viewer.seesPeople || isEnabled(user));
+    if (seesAllLinks(viewer)) return users.knownAs([address], options);
     const own = viewer.userId === undefined ? undefined : users.peek(viewer.userId);
     return own === undefined ? [] : [own];
   }
@@ -298,7 +346,7 @@ export class Owners {
     const problem = problemOf(text, people, options.viewer);
     if (people.length > 0) return new ServiceError('conflict', `${problem}; specify one of them`);
     const name = parseOwner(text);
-    const known = 'address' in name && options.viewer.seesPeople ? await this.#visibleAt(name.address, options) : [];
+    const known = 'address' in name && options.viewer.seesPeople ? await this.#knownAt(name.address, options) : [];
     const claimant = known.find((user) => this.#services.users.hasUnverifiedAddress(user));
     const advice =
       claimant === undefined
@@ -315,7 +363,7 @@ export function isListedName(text: string, viewer: Viewer | undefined): boolean 
 
 /** Returns the name of the team that the text would mean if `team:` had been forgotten. */
 function bareTeamName(text: string): string | undefined {
-  const name = text.toLowerCase().replaceAll(' ', '-');
+  const name = text.trim().toLowerCase().replaceAll(' ', '-');
   return teamNamePattern.test(name) ? name : undefined;
 }
 

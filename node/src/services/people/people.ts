@@ -16,6 +16,11 @@ export function describePerson({ id, name }: StoredUser): string {
   return `${name} (${userPrefix}${id})`;
 }
 
+/** Describes the person who already has an address. Someone without a name is listed under that address. */
+export function describeAddressee(user: StoredUser): string {
+  return describePerson(user.name === user.email ? { ...user, name: 'another person' } : user);
+}
+
 export async function requirePerson({ users }: PeopleStores, id: string, options: WriteOptions): Promise<User> {
   return (await users.find(id, linearizable(options))) ?? userNotFound(id);
 }

@@ -54,6 +54,8 @@ export interface Caller {
   readonly creatorId?: string | undefined;
   /** Set if the client acts for a team: its own creator ID. */
   readonly memberId?: string | undefined;
+  /** The creator ID of the selected team. */
+  readonly selectedOwner?: string | undefined;
   /** Set for a signed token: the creator ID of the credential that requested it. */
   readonly issuerCreatorId?: string | undefined;
   /** The creator ID of the person behind the credential, even if it is bound to a team. */

@@ -147,7 +147,7 @@ export const userInvite = command({
     if (known?.role !== undefined && ((role ?? known.role) !== known.role || (name ?? known.name) !== known.name))
       throw new CliError(
         'conflict',
-        `${known.email} already belongs to ${known.name}, with the role ${known.role}; omit --name and --role, or run shortlink user update`,
+        `${known.email} is already listed with the name "${known.name}" and the role ${known.role}; omit --name and --role, or run shortlink user update`,
       );
     if (known !== undefined && teams.length > 0) await client.updateUser({ id: known.id, body: { addTeams: teams } });
     const invitation = await (known === undefined

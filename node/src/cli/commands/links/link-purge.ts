@@ -33,6 +33,11 @@ export const linkPurge = command({
       help: 'Erase all links, statistics and shared reports of the owner in --creator-id.',
     },
     'creator-id': { kind: 'string', verbatim: true, help: 'Owner of those links. An application can omit it.' },
+    literal: {
+      kind: 'bool',
+      default: false,
+      help: 'Take --creator-id as it is stored, even if it also names a person.',
+    },
     'all-owners': { kind: 'bool', default: false, help: 'Select by ID or tag among the links of all owners.' },
     'dry-run': { kind: 'bool', default: false, help: 'List those links, and erase nothing.' },
     yes: { kind: 'bool', default: false, help: 'Erase those links without confirmation. Required outside a terminal.' },
@@ -55,7 +60,7 @@ export const linkPurge = command({
       printWarnings(io, purged);
       return;
     }
-    const selection = { externalId, tag, everything, creatorId, allOwners };
+    const selection = { externalId, tag, everything, creatorId, allOwners, literal: flags.literal || undefined };
     if (!dryRun && !flags.yes) {
       if (io.ask === undefined) throw new CliError('usage', 'a purge cannot be undone; pass --yes or --dry-run');
       const found = await purgeAll(api, io, { ...selection, dryRun: true });

@@ -3,7 +3,7 @@
 // A name selects its owner, or the request fails.
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { blockLinks } from '@shortlink/client/block-links.ts';
-import { findBanScope } from '@shortlink/client/owners.ts';
+import { creatorIdsOf, findBanScope } from '@shortlink/client/owners.ts';
 import { expect, test } from 'vitest';
 import { requireUserId } from '../../../cli/client/find-owner.ts';
 import { apiToken } from '../../testing/api-fixture.ts';
@@ -107,4 +107,73 @@ test('the ban of an address stops its person, and one scan covers all of their c
   await admin.deleteBan(ban);
   expect(await blockLinks(admin, lifting)).toMatchObject({ codes });
   expect((await admin.listBans()).bans).toEqual([]);
+});
+
+test('a misspelt name selects its owner or fails, unless it is in use', async () => {
+  const { admin, invite, using, id } = await startPeople();
+  await invite();
+  await admin.setTeam({ name: 'mk', body: {} });
+  const app = using(await admin.createApiKey({ body: { name: 'shop', role: 'editor' } }));
+  const ofTeam = ['team:MK', 'Team:mk', 'team:', 'team: mk', 'team:mk '];
+  const ofUser = ['user:zzz', `user:${email}`, `user:${id.toUpperCase()}`];
+  const ofPerson = ['person:', `PERSON:${email}`, `mailto:${email}`, `Ann <${email}>`, ` ${email}`, `${email},`];
+  for (const name of [...ofTeam, ...ofUser, ...ofPerson]) {
+    for (const [label, use] of Object.entries(uses)) {
+      const allowed = [422, ofTeam.includes(name) ? 'team:mk' : `user:${id}`];
+      const request = use(admin, name);
+      expect(allowed, `${label} ${name}`).toContain(await request.catch(async () => statusOf(request)));
+    }
+    if (!ofUser.includes(name)) await expect(uses['transfer']?.(app, name), name).rejects.toThrow('not a valid name');
+    expect([await uses['create']?.(app, name), await uses['list']?.(admin, name)]).toEqual([name, name]);
+  }
+  expect(await uses['transfer']?.(admin, id.toUpperCase())).toBe(`user:${id}`);
+  expect(await uses['transfer']?.(app, 'user:42')).toBe('user:42');
+  expect(await uses['domain']?.(admin, 'team:*')).toBe('team:*');
+  expect(await uses['key']?.(admin, `CI of ${email}`)).toBe(`CI of ${email}`);
+});
+
+test.each([true, undefined])(
+  'an address that nobody has verified does not displace a suspended person (email_verified: %s)',
+  async (verified) => {
+    const { admin, using, singleSignOn } = await startPeople();
+    const editor = using(await admin.createApiKey({ body: { name: 'shop', role: 'editor' } }));
+    const { userId: id = '' } = await (await singleSignOn({ email_verified: verified })).getSession();
+    await expect(singleSignOn({ email_verified: verified, groups: [] })).rejects.toThrow('role');
+    await singleSignOn({ email_verified: undefined }, 'newcomer');
+    for (const [label, use] of Object.entries(uses)) expect(await statusOf(use(admin, email)), label).toBe(409);
+    await expect(creatorIdsOf(admin, email)).rejects.toThrow('several people');
+    await admin.updateUser({ id, body: { disabled: true } });
+    await expect(uses['transfer']?.(editor, email)).rejects.toThrow('no person that you can see');
+  },
+);
+
+test('a ban stores only the spellings in use, and none of them remains unnoticed', async () => {
+  const { api, admin, invite, id } = await startPeople();
+  await invite();
+  const ban = { kind: 'owner', value: 'ANN@example.com' } as const;
+  const banned = async () => (await admin.listBans()).bans.map(({ value }) => value).toSorted();
+  await admin.putBan(ban);
+  expect(await banned()).toEqual([`user:${id}`]);
+  await api.links.create({ url, creatorId: email }, call);
+  await admin.putBan(ban);
+  expect(await banned()).toEqual([email, `user:${id}`]);
+  await admin.deleteBan({ ...ban, value: `user:${id}` });
+  expect(await banned()).toEqual([]);
+  await admin.putBan(ban);
+  await expect(admin.updateUser({ id, body: { email: 'lee@example.com' } })).rejects.toThrow('lift the ban');
+  await admin.mergeUser({ id, body: { from: email } });
+  await admin.updateUser({ id, body: { email: 'lee@example.com' } });
+  await admin.deleteBan({ ...ban, value: 'lee@example.com' });
+  expect(await banned()).toEqual([]);
+});
+
+test('messages do not explain an address with itself', async () => {
+  const { api, admin } = await startPeople();
+  const { userId } = await admin.inviteUser({ body: { email, role: 'member' } });
+  const other = await admin.inviteUser({ body: { email: 'bob@example.com', role: 'member' } });
+  await api.links.create({ url, creatorId: email }, call);
+  expect((await admin.listLinks({ creatorId: email })).warnings?.[0]?.split(email)).toHaveLength(2);
+  await expect(admin.updateUser({ id: other.userId, body: { email } })).rejects.toThrow(
+    `already belongs to another person (user:${userId})`,
+  );
 });

@@ -8,6 +8,7 @@ import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { bannedValues } from '../../../services/links/write/restrictions.ts';
+import { checkBanFollows } from '../../../services/people/ban-scope.ts';
 import { belongingsOf, wholeDirectory } from '../../../services/people/directory.ts';
 import { integrationsOf } from '../../../services/people/integrations.ts';
 import { colleaguesOf, describePerson, requirePerson } from '../../../services/people/people.ts';
@@ -167,6 +168,7 @@ async function updateUser(
   let user = await requirePerson(stores, id, options);
   if (disabled === true || (role !== undefined && role !== 'admin')) requireOtherUser(user, context);
   await teams.requireAll([...addTeams, ...removeTeams], options);
+  if (email !== undefined) await checkBanFollows(stores, user, email, options);
   if ((name ?? role ?? email) !== undefined)
     user = await stores.invitations.assign(user, { name, role, email }, options);
   for (const team of addTeams) await teams.addMember(team, creatorIdOf(user), options);

@@ -60,7 +60,7 @@ export function domainHandlers(
 }
 
 /** Returns the domains that accept the links of a principal or its teams. The others would reveal other customers. */
-async function usableBy(
+export async function usableBy(
   principal: Principal,
   domains: readonly SavedDomain[],
   teams: Teams,

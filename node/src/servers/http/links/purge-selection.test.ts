@@ -280,15 +280,57 @@ describe('erasing an owner', () => {
   });
 
   test('keeps its owner after it has erased the last link of an address that also names a person', async () => {
-    const { userId } = await people.invite();
     const { links } = people.api;
     await links.create({ url, code: 'imported', creatorId: email }, options);
-    await admin.createSharedReport({ body: { tag, creatorId: `user:${userId}` } });
     vi.spyOn(links, 'purgeMatching').mockImplementation(purgeSlowly());
-    expect(
-      await purgeInPages(async (cursor) => admin.purgeLinks({ body: { everything: true, creatorId: email, cursor } })),
-    ).toEqual(['imported']);
+    const body = { everything: true, creatorId: email };
+    const first = await admin.purgeLinks({ body });
+    const { userId } = await people.invite();
+    await admin.createSharedReport({ body: { tag, creatorId: `user:${userId}` } });
+    const rest = await purgeInPages(async (cursor = first.nextCursor) =>
+      admin.purgeLinks({ body: { ...body, cursor } }),
+    );
+    expect([...first.codes, ...rest]).toEqual(['imported']);
     expect((await admin.listSharedReports({})).reports).toHaveLength(1);
+  });
+
+  test.each(['links', 'trash', 'clicks'])('rejects an address of a person that has %s of its own', async (state) => {
+    const { userId } = await people.invite();
+    await create('own', email);
+    await people.api.links.create({ url, code: 'imported', creatorId: email }, options);
+    if (state === 'clicks') await visit('imported');
+    if (state === 'clicks') await admin.purgeLink({ body: { code: 'imported' } });
+    if (state === 'trash') await admin.deleteLink({ code: 'imported' });
+    const body = { everything: true, creatorId: email };
+    for (const selection of [body, { tag, creatorId: email }, { ...body, creatorId: 'Ann@example.com' }]) {
+      expect(await statusOf(purged(selection))).toBe(409);
+      await expect(purged(selection)).rejects.toThrow(new RegExp(`person:${userId}.*--literal`));
+    }
+    expect(await admin.purgeLinks({ body: { ...body, literal: true } })).toMatchObject({
+      codes: state === 'clicks' ? [] : ['imported'],
+      creatorIds: [email],
+    });
+    expect([await statusOf(purged(body)), await purged({ ...body, literal: true })]).toEqual([409, []]);
+    expect(await purged({ ...body, creatorId: `person:${email}` })).toEqual(['own']);
+  });
+
+  test('names only the creator IDs whose links a purge by tag has erased', async () => {
+    const { userId: id } = await people.invite();
+    await create('own', email);
+    await people.api.links.create({ url, code: 'gone', creatorId: email }, options);
+    await admin.deleteLink({ code: 'gone' });
+    await admin.mergeUser({ id, body: { from: email } });
+    expect((await admin.purgeLinks({ body: { tag, creatorId: `person:${id}` } })).creatorIds).toEqual([`user:${id}`]);
+  });
+
+  test.each([false, true])('can be repeated when only clicks remain (folded: %s)', async (isFolded) => {
+    const creatorId = 'customer@example.com';
+    await people.api.links.create({ url, code: 'a', creatorId }, options);
+    await visit('a');
+    if (isFolded) await fold();
+    await admin.purgeLink({ body: { code: 'a' } });
+    expect(await total(creatorId)).toBe(1);
+    expect([await purged({ everything: true, creatorId }), await total(creatorId)]).toEqual([[], 0]);
   });
 
   test('waits for the clicks that nodes have not committed yet', async () => {

@@ -83,7 +83,7 @@ export async function invoke(
   const reloading = body && loadCaller(request);
   if (reloading !== undefined) await reloading;
   const { principal, limited } = body === undefined ? admitted : admit(request);
-  const input = inputOf(request, body);
+  const input = inputOf(request, body, principal);
   const resolving = principal && resolveOwners(request, input, principal);
   const warnings = resolving === undefined ? [] : await resolving;
   const ifCreator = principal && ownerLimitOf(request.id, operation, input, principal);
@@ -152,9 +152,13 @@ function resolveOwners(
 }
 
 /** @throws ServiceError invalid or malformed */
-function inputOf(request: ApiRequest, body: JsonBody | undefined): Record<string, unknown> {
+function inputOf(
+  request: ApiRequest,
+  body: JsonBody | undefined,
+  principal: Principal | undefined,
+): Record<string, unknown> {
   const { body: schema, bodyName } = request.operation;
-  const input = parametersOf(request);
+  const input = parametersOf(request, principal?.selectedOwner);
   if (schema !== undefined && body !== undefined && body.valueCount > manyValues)
     dropAfterFirstError(schema, body.value);
   input['body'] = schema && validate(compiled(schema), body?.value, bodyName);
@@ -218,7 +222,10 @@ function admit({ operation, authentication }: ApiRequest): {
   return { principal, limited: principal };
 }
 
-function parametersOf({ operation, pathValues, query }: ApiRequest): Record<string, unknown> {
+function parametersOf(
+  { id, operation, pathValues, query }: ApiRequest,
+  selectedOwner: string | undefined,
+): Record<string, unknown> {
   // Operations that redirect read the query themselves. It is either passed on to the live listener, or comes from an
   // identity provider, which may add parameters of its own.
   if (operation.response.status >= 300) return {};
@@ -226,6 +233,9 @@ function parametersOf({ operation, pathValues, query }: ApiRequest): Record<stri
   const { parameters = {} } = operation;
   checkQueryEncoding(query);
   const queryValues = new URLSearchParams(query);
+  // The schema requires this parameter, because an optional one has another type in generated clients.
+  if (id === 'listLinks' && selectedOwner !== undefined && !queryValues.has('creatorId'))
+    queryValues.set('creatorId', selectedOwner);
   const known = Object.keys(parameters).filter((name) => !isPathParameter(operation, name));
   checkParameterNames(queryValues, known);
   const entries = Object.entries(parameters).map(([name, schema]) => {

@@ -7,7 +7,7 @@ import { isPersonName, mayNamePerson, parseOwner } from '@shortlink/common/peopl
 import { z } from 'zod';
 import { ownerFilter } from '../../../services/links/fields/owner-filter.ts';
 import { continuesWithOwner } from '../../../services/links/purge-steps.ts';
-import { isBareId } from '../../../services/people/owners.ts';
+import { bareIdIn, misspeltKind } from '../../../services/people/owners.ts';
 import type { Owners, OwnerUse, ResolvedOwner, ResolveOptions } from '../../../services/people/owners.ts';
 import { union } from '../../../services/people/user-record.ts';
 import { formatGrant, personGrant } from '../../auth/grants.ts';
@@ -39,8 +39,11 @@ function field<T extends object>(parent: T, key: keyof T, use: OwnerUse): readon
 }
 
 function items(kind: 'team' | 'domain', texts: readonly string[] = []): readonly OwnerField[] {
-  // The keys of a team's member are often named like a team.
-  const isName = ({ text }: OwnerField): boolean => kind === 'domain' || mayNamePerson(text) || isBareId(text);
+  // A domain's creators can be patterns, and the keys of a team's member are often named like a team.
+  const isName = ({ text }: OwnerField): boolean =>
+    kind === 'domain'
+      ? !text.endsWith('*')
+      : mayNamePerson(text) || (bareIdIn(text) ?? misspeltKind(text)) !== undefined;
   return texts
     .flatMap((_, i) => field(texts, i, 'recipient'))
     .filter(isName)
@@ -93,7 +96,7 @@ export const bodyOwners: {
   // A repeated import derives its codes from the owner, so it must keep an ID under which it has created links.
   importLinks: (body) => [...field(body, 'defaultCreatorId', 'import'), ...body.links.flatMap(importedOwner)],
   transferLink: transferOwners,
-  purgeLinks: (body) => (continuesWithOwner(body) ? [] : field(body, 'creatorId', 'filter')),
+  purgeLinks: (body) => (body.literal === true || continuesWithOwner(body) ? [] : field(body, 'creatorId', 'purge')),
   createSharedReport: (body) => field(body, 'creatorId', 'filter'),
   updateSharedReport: (body) => field(body, 'creatorId', 'recipient'),
   createWebhook: (body) => field(body, 'creatorId', 'filter'),

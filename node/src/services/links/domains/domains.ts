@@ -13,7 +13,7 @@ import { currentMap } from '../../shared/find-shard.ts';
 import { hostMatcher } from '../bans/domain-destinations.ts';
 import type { DestinationPolicy } from '../fields/allowed-urls.ts';
 import { normalizeHost } from '../fields/link-codes.ts';
-import { checkHost } from '../fields/link-domains.ts';
+import { checkHost, domainNotFound } from '../fields/link-domains.ts';
 import { loopWarnings } from '../fields/own-path.ts';
 import { checkDomain, checkNotOwnHosts, checkPrimaryHost, placeholderWarnings } from './check-domain.ts';
 import { countDomainLinks } from './domain-links.ts';
@@ -202,7 +202,7 @@ export class DomainService {
     const map = await this.list(options);
     const name = ownerOf(host, map) ?? (host === publicHostOf(this.#publicUrl) ? defaultDomain : host);
     const domain = map.domains.find((one) => one.name === name);
-    if (domain === undefined) throw new ServiceError('notFound', `domain ${host} not found`);
+    if (domain === undefined) throw domainNotFound(host);
     return domain;
   }
 

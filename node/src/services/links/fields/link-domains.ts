@@ -29,6 +29,16 @@ export async function requireDomain(shards: Shards, name: string, options: CallO
   throw new ServiceError('invalid', message, { field: 'domain' });
 }
 
+/** The error for an unknown domain that a request addresses. */
+export function domainNotFound(host: string): ServiceError {
+  return new ServiceError('notFound', `domain ${host} not found`);
+}
+
+/** The error for an unknown domain in a filter. */
+export function domainNotConfigured(host: string): ServiceError {
+  return new ServiceError('invalid', `the domain ${host} is not configured`, { field: 'domain' });
+}
+
 /** Returns the name of the domain that has this name or host, or else the normalized host. @throws ServiceError invalid */
 export function domainNameOf(shards: Pick<Shards, 'map'>, text: string): string {
   const host = checkHost(text, 'domain');

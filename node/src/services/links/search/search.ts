@@ -11,7 +11,7 @@ import type { LinkFilter, LinkSummary, SearchHit, SummaryFilter } from '../../..
 import type { CallOptions } from '../../../ports/shards.ts';
 import { fromBase64Url, toBase64Url } from '../../shared/base64url.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
-import { checkHost } from '../fields/link-domains.ts';
+import { checkHost, domainNotConfigured } from '../fields/link-domains.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import { tagFilter, urlFilter } from '../fields/link-filters.ts';
 import { ownerFilter } from '../fields/owner-filter.ts';
@@ -195,7 +195,7 @@ function filterConverter(
     const { hits, complete } = await queryIndex({ type: 'links', filter, limit: 1 }, options);
     if (hits.length > 0) return host;
     if (bases.ownHosts.has(host) || URL.parse(bases.publicUrl)?.hostname === host) return defaultDomain;
-    if (complete) throw new ServiceError('invalid', `the domain ${host} is not configured`, { field: 'domain' });
+    if (complete) throw domainNotConfigured(host);
     return host;
   };
   return async ({ tags, isDomainName = false, ...fields }, options) => {
