@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds and parses the names of manifests and checkpoints in the object store (docs/spec/manifest.md).
-import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
+import type { ClusterId, NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { clusterPrefix, padNumber, padShard } from '../lifecycle/chunk-names.ts';
 
 const sequencePattern = /\/(\d{16})\.json$/;
@@ -49,6 +49,11 @@ export function livenessProbeName(cluster: ClusterId): string {
 /** Returns the name of the object that a running cluster creates if it cannot delete the liveness probe. */
 export function livenessResponseName(cluster: ClusterId): string {
   return `${clusterPrefix(cluster)}liveness/response`;
+}
+
+/** Returns the name of the object that exists while a node is cleanly stopped. */
+export function stopMarkerName(cluster: ClusterId, node: NodeId): string {
+  return `${clusterPrefix(cluster)}liveness/stopped/${node}`;
 }
 
 export function livenessIntervalPrefix(cluster: ClusterId): string {

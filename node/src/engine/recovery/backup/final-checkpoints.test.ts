@@ -2,6 +2,7 @@
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it, vi } from 'vitest';
+import { stopMarkerName } from '../../../core/backup/backup-names.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import type { ChunkNode } from '../../cold/testing/chunk-cluster.ts';
@@ -38,13 +39,14 @@ it.each([1, 3])('a stopping node of %i waits until the object store has its writ
   expect(chunks.objects('/manifests/cluster').length).toBeGreaterThan(maps);
 });
 
-it('an idle node stores nothing, and needs no quorum', async () => {
+it('an idle node stores only the marker of its stop, and needs no quorum', async () => {
   const { chunks, node } = await start(3);
   const before = namesIn(chunks.bucket);
+  const { clusterId } = defined(node.context.shards.map(), 'map');
   expect(await stop(chunks, node)).toBeUndefined();
   chunks.cluster.network.cut(node.engine.nodeId);
   expect(await stop(chunks, node)).toBeUndefined();
-  expect(namesIn(chunks.bucket)).toEqual(before);
+  expect(namesIn(chunks.bucket)).toEqual([...before, stopMarkerName(clusterId, node.context.self)].toSorted());
 });
 
 it('names the reason why the last writes are not stored', async () => {
@@ -60,4 +62,5 @@ it('names the reason why the last writes are not stored', async () => {
     if (other !== node) await chunks.cluster.stop(i);
   }
   expect(await stop(chunks, node)).toContain('no quorum');
+  expect(namesIn(chunks.bucket, '/stopped/')).toEqual([]);
 });

@@ -16,6 +16,7 @@ import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { propose } from '../../cold/base/propose.ts';
 import { listSequence } from '../../cold/object-store/documents.ts';
 import { sequenceOf } from './restorable-range.ts';
+import { markStopped } from './stop-markers.ts';
 
 const pollMs = 200;
 /** A request is repeated, because a leadership transfer can lose it. */
@@ -37,7 +38,10 @@ export async function awaitFinalCheckpoints(context: ChunkContext, timeoutMs: nu
   );
   const reasons = Promise.all(groups.map(async ({ id }) => wait(id).catch(reasonOf)));
   try {
-    return await Promise.race([reasons.then((all) => all.find((one) => one !== undefined)), expiry.promise]);
+    const reason = await Promise.race([reasons.then((all) => all.find((one) => one !== undefined)), expiry.promise]);
+    // A missing marker loses no write. It only makes a restore end all sessions.
+    if (reason === undefined) await markStopped(context, map).catch(reasonOf);
+    return reason;
   } finally {
     isOver.now = true;
     cancel();

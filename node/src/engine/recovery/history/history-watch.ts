@@ -4,11 +4,12 @@ import type { ClusterId } from '@shortlink/common/ids.ts';
 import { BackgroundWork } from '../../cold/base/background-work.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import type { NodeRole } from '../../cold/base/node-role.ts';
+import { removeStopMarker } from '../backup/stop-markers.ts';
 import { announceLiveness, livenessIntervalMaxMs, respondToProbe } from '../restore/liveness.ts';
 
 /**
  * Polls the object store, so that even an idle node notices when its cluster must pause or may resume, and responds to
- * the liveness probe of a restore.
+ * the liveness probe of a restore. It also removes the marker of the node's last stop.
  */
 export class HistoryWatch {
   readonly #context: ChunkContext;
@@ -19,6 +20,8 @@ export class HistoryWatch {
   readonly #probes: BackgroundWork;
   #checkedAtMs = -Infinity;
   #probedAtMs = -Infinity;
+  /** `Infinity` once the marker is gone. */
+  #removeMarkerAtMs = -Infinity;
   #isOwn = false;
   #isAnnounced = false;
 
@@ -38,6 +41,13 @@ export class HistoryWatch {
   round({ clusterId, terms }: NodeRole): void {
     const { clock, history, supersession } = this.#context;
     const nowMs = clock.monotonicMs();
+    if (nowMs >= this.#removeMarkerAtMs && this.#context.mayWrite()) {
+      this.#removeMarkerAtMs = nowMs + this.#probeEveryMs;
+      this.#checks.start('removing the marker of the last stop', async () => {
+        await removeStopMarker(this.#context, clusterId);
+        this.#removeMarkerAtMs = Infinity;
+      });
+    }
     const isSettled = this.#isOwn && history.pause === undefined;
     if (nowMs - this.#checkedAtMs >= (isSettled ? this.#checkEveryMs : this.#probeEveryMs)) {
       this.#checkedAtMs = nowMs;

@@ -14,6 +14,7 @@ import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { isDamage } from '../../cold/object-store/object-source.ts';
 import { readBackupManifest } from '../backup/catalog.ts';
+import { hasStopped } from '../backup/stop-markers.ts';
 import { irreparableDamage, isReplaced, placeInStore, withSpares } from './intact-copies.ts';
 import type { SourceStore } from './intact-copies.ts';
 import { VolumeReader } from './old-volume.ts';
@@ -51,6 +52,8 @@ interface Candidate extends Pick<StoredCluster, 'map' | 'shards' | 'problems'> {
   readonly hasLaterRows: boolean;
   /** False if the restored state has all that this one has. */
   readonly isNewer: boolean;
+  /** Whether it is known to have every write that its cluster acknowledged. */
+  readonly isFinal?: boolean;
   /** Set for the replaced volume. Its damage needs no consent, because that may be the reason for the restore. */
   readonly volume?: VolumeState;
 }
@@ -90,7 +93,9 @@ export class NewerStates {
       for (const { manifest } of lastKnown) await add(candidateOfBackup(source, manifest));
       // A backup is never final, because its cluster went on running (M-I24).
       const mayLackWrites = lastKnown.length > 0 || plan.hasUnseenSuccessor || onVolume?.volume?.isFinal === false;
-      const isFinal = own.length > 0 && !mayLackWrites && states.every(({ isDamaged }) => !isDamaged);
+      const final = new Set(intact.filter((one) => one.isFinal === true).map(({ map }) => map.clusterId));
+      const haveEnded = own.some((one) => one.isFinal === true) && intact.every(({ map }) => final.has(map.clusterId));
+      const isFinal = haveEnded && !mayLackWrites && states.every(({ isDamaged }) => !isDamaged);
       const countOf = ({ map }: NewerState): number => rebuiltOf(map).count;
       const withBases: NewerState[] = [];
       for (const state of states)
@@ -124,7 +129,7 @@ export class NewerStates {
       (one) => one && placeInStore('another store', one, map.clusterId),
     );
     const store = withSpares(known?.store ?? context.to, places, context.chunkCopies);
-    return { map, shards: volume.shards, problems: [], store, hasLaterRows, isNewer, volume };
+    return { map, shards: volume.shards, problems: [], store, hasLaterRows, isNewer, isFinal: volume.isFinal, volume };
   }
 
   /**
@@ -231,7 +236,8 @@ async function readCandidate({ context, stored }: OpenSource, cluster: NewerClus
   const hasLaterRows = !isOwn || hasLaterWrites(state, stored);
   const { epoch } = state.map;
   const mayBeNewer = epoch > stored.map.epoch || (epoch === stored.map.epoch && problems.length > 0);
-  return { ...state, problems, store, hasLaterRows, isNewer: hasLaterRows || mayBeNewer };
+  const isFinal = await hasStopped(store, state.map);
+  return { ...state, problems, store, hasLaterRows, isNewer: hasLaterRows || mayBeNewer, isFinal };
 }
 
 function damagedState(clusterId: ClusterId, problems: readonly string[]): RestoreError {

@@ -114,6 +114,7 @@ async function changedCluster(isCold: boolean) {
   await putDomain('new.example');
   if (isCold) await cluster.upload();
   await old.settle();
+  await old.stop();
   return {
     ...old,
     objects: cluster.chunks.bucket,
@@ -388,6 +389,7 @@ describe('only a final state confirms a session (M-I24)', () => {
     const earlier = copyOf(old.cluster.chunks.bucket);
     await old.create('a');
     await old.backUp('tuesday');
+    await old.stop();
     const sessionsAfter = async (from: MemoryBucket, to: MemoryBucket, options: Partial<RestoreOptions>) =>
       (await restore(old, from, to, { takeOver: true, again: true, ...options })).sessionCount('ann');
     return { ...old, objects: old.cluster.chunks.bucket, earlier, sessionsAfter };
@@ -398,6 +400,30 @@ describe('only a final state confirms a session (M-I24)', () => {
     expect(await sessionsAfter(backups, new MemoryBucket(), { backup })).toBe(0);
     expect(await sessionsAfter(backups, earlier, { backup }), 'the object store is behind a backup').toBe(0);
     expect(await sessionsAfter(backups, objects, { backup })).toBe(1);
+  });
+
+  it.each([1, 3])('which the object store of %i nodes has only after all have stopped cleanly', async (nodes) => {
+    const old = await start({ nodes });
+    const { bucket } = old.cluster.chunks;
+    await old.signIn('ann');
+    await old.backUp('monday');
+    const atMs = await old.settle();
+    const sessionsAfter = async (options: Partial<RestoreOptions>) => {
+      const objects = copyOf(bucket);
+      const from = options.backup === undefined ? objects : old.backups;
+      return (await restore(old, from, objects, { takeOver: true, ...options })).sessionCount('ann');
+    };
+    await old.stop(nodes - 1);
+    expect([await sessionsAfter({ backup: 'monday' }), await sessionsAfter({ atMs })]).toEqual([0, 0]);
+    await old.stop();
+    expect([await sessionsAfter({ backup: 'monday' }), await sessionsAfter({ atMs })]).toEqual([1, 1]);
+    const restarted = await start({
+      nodes,
+      bucket,
+      platters: old.cluster.chunks.cluster.platters.map((platter) => platter.fork()),
+    });
+    await restarted.settle();
+    expect(await sessionsAfter({ backup: 'monday' })).toBe(0);
   });
 
   it('which a rehearsal without a backup of its own cannot replace', async () => {

@@ -10,6 +10,7 @@ import { asServiceError } from '../../../../services/shared/result-errors.ts';
 import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { linearizable, ReshardingCluster, timeout } from '../../../resharding/testing/resharding-cluster.ts';
 import { during } from '../../../testing/large-messages.ts';
+import { awaitFinalCheckpoints } from '../../backup/final-checkpoints.ts';
 import { namesIn } from '../../backup/testing/keys.ts';
 import type { RestoreOptions } from '../restore-cluster.ts';
 import type { RestoreContext } from '../restore-context.ts';
@@ -47,6 +48,13 @@ export async function start(options: Partial<ChunkClusterOptions> = {}) {
     run,
     settle,
     records,
+    /** Does what the first nodes do in a clean stop. */
+    stop: async (nodes = chunks.nodes.length): Promise<void> => {
+      for (const { context } of chunks.nodes.slice(0, nodes)) {
+        const failure = await during(chunks, awaitFinalCheckpoints(context, 5000));
+        if (failure !== undefined) throw new Error(failure);
+      }
+    },
     create: async (code: string, fields: { readonly url?: string; readonly maxVisits?: number } = {}) =>
       run(services.links.create({ code, url, ...fields }, timeout)),
     link: async (code: string) => run(services.links.get(code, linearizable).catch(asServiceError)),
