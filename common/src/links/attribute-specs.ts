@@ -18,6 +18,11 @@ export interface FieldRoles {
   readonly address: 'destination' | 'resource' | 'none';
   /** Whether a purge also erases the field from the events that it keeps, because it can describe a person. */
   readonly isErased: boolean;
+  /**
+   * What a restore does if a newer state has another value. A protection keeps the `newer`, `lower` or `higher` of the
+   * values that are set. A `derived` field follows the protections that are kept, and a later `block` stays.
+   */
+  readonly restore: 'rolledBack' | 'newer' | 'lower' | 'higher' | 'derived' | 'block';
 }
 
 export interface AttributeSpec {

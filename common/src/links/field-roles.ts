@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Selects the fields of a link by the roles that `link-attributes.ts` declares. The comparison of links, the codes of
-// imported rows, the replacement of addresses and the purge of events take their fields from here.
+// imported rows, the replacement of addresses, the purge of events and the restore take their fields from here.
 import type { FieldRoles } from './attribute-specs.ts';
 import { baseFields, linkAttributes } from './link-attributes.ts';
 

@@ -18,19 +18,37 @@ import type { RedirectRule } from './redirect-rules.ts';
 export type { AttributeSpec };
 
 /** The roles of a field that only records what has happened to a link. */
-const bookkeeping = { compared: 'never', rowIdentity: 'none', address: 'none', isErased: false } as const;
+const bookkeeping = {
+  compared: 'never',
+  rowIdentity: 'none',
+  address: 'none',
+  isErased: false,
+  restore: 'rolledBack',
+} as const;
 
 /** The fields that every link has. They are stored outside the block of attributes. */
 export const baseFields = {
-  url: { roles: { compared: 'always', rowIdentity: 'content', address: 'destination', isErased: true } },
+  url: {
+    roles: {
+      compared: 'always',
+      rowIdentity: 'content',
+      address: 'destination',
+      isErased: true,
+      restore: 'rolledBack',
+    },
+  },
   /** Each request selects the owner, the domain and the code before it compares links. */
-  creatorId: { roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true } },
+  creatorId: {
+    roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true, restore: 'rolledBack' },
+  },
   code: { roles: bookkeeping },
   expiresAtMs: {
     apiName: 'expiresAt',
-    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false },
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false, restore: 'rolledBack' },
   },
-  disabled: { roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false } },
+  disabled: {
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false, restore: 'rolledBack' },
+  },
   createdAtMs: { roles: bookkeeping },
   updatedAtMs: { roles: bookkeeping },
   createRevision: { roles: bookkeeping },
@@ -49,7 +67,7 @@ export const publicAttributes = {
     flag: 'title',
     label: 'Title',
     description: 'A display name for the link.',
-    roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true },
+    roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true, restore: 'rolledBack' },
   },
   tags: {
     tag: 2,
@@ -58,7 +76,7 @@ export const publicAttributes = {
     flag: 'tag',
     label: 'Tags',
     description: 'Labels for filtering, stored in lower case.',
-    roles: { compared: 'ifStated', rowIdentity: 'content', address: 'none', isErased: true },
+    roles: { compared: 'ifStated', rowIdentity: 'content', address: 'none', isErased: true, restore: 'rolledBack' },
   },
   notes: {
     tag: 3,
@@ -67,7 +85,7 @@ export const publicAttributes = {
     flag: 'notes',
     label: 'Notes',
     description: 'Free-form notes.',
-    roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true },
+    roles: { compared: 'never', rowIdentity: 'content', address: 'none', isErased: true, restore: 'rolledBack' },
   },
   externalId: {
     tag: 22,
@@ -77,7 +95,7 @@ export const publicAttributes = {
     label: 'External ID',
     description:
       'Your own case-sensitive ID, unique for each owner. A repeated create returns the link that has it, or a conflict if that link differs or has ended.',
-    roles: { compared: 'ifStated', rowIdentity: 'content', address: 'none', isErased: true },
+    roles: { compared: 'ifStated', rowIdentity: 'content', address: 'none', isErased: true, restore: 'rolledBack' },
   },
   cardTitle: {
     tag: 23,
@@ -86,7 +104,7 @@ export const publicAttributes = {
     flag: 'card-title',
     label: 'Card title',
     description: 'The title that chat and social apps show for the link.',
-    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: true },
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: true, restore: 'rolledBack' },
   },
   cardDescription: {
     tag: 24,
@@ -95,7 +113,7 @@ export const publicAttributes = {
     flag: 'card-description',
     label: 'Card description',
     description: 'The description that chat and social apps show for the link.',
-    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: true },
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: true, restore: 'rolledBack' },
   },
   cardImageUrl: {
     tag: 25,
@@ -104,7 +122,7 @@ export const publicAttributes = {
     flag: 'card-image-url',
     label: 'Card image URL',
     description: 'The HTTP or HTTPS URL of the image that chat and social apps show for the link.',
-    roles: { compared: 'always', rowIdentity: 'variant', address: 'resource', isErased: true },
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'resource', isErased: true, restore: 'rolledBack' },
   },
 } as const satisfies Record<string, PublicAttributeSpec>;
 
@@ -120,7 +138,7 @@ export const booleanOptions = {
     label: 'Forward query',
     isRestriction: false,
     description: "Appends the visitor's query parameters to the destination.",
-    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false },
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false, restore: 'rolledBack' },
   },
   forwardPath: {
     tag: 12,
@@ -129,7 +147,7 @@ export const booleanOptions = {
     label: 'Forward path',
     isRestriction: false,
     description: 'Appends the path that follows the code to the destination.',
-    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false, restore: 'rolledBack' },
   },
   confirmVisit: {
     tag: 14,
@@ -139,7 +157,7 @@ export const booleanOptions = {
     isRestriction: true,
     description:
       'Visitors must press a button first, so that mail scanners cannot use up a limited link. By default, it is on while the link has a visit limit.',
-    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false, restore: 'newer' },
   },
   reportClicks: {
     tag: 21,
@@ -148,7 +166,7 @@ export const booleanOptions = {
     label: 'Report clicks',
     isRestriction: false,
     description: 'Clicks cause link.clicked events, which webhooks can receive.',
-    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false, restore: 'rolledBack' },
   },
 } as const satisfies Record<string, BooleanOptionSpec>;
 
@@ -165,7 +183,13 @@ export const textOptions = {
     format: 'uri',
     flag: 'expired-url',
     description: 'Where visitors go instead of 410 after the expiry or the last allowed visit.',
-    roles: { compared: 'always', rowIdentity: 'content', address: 'destination', isErased: true },
+    roles: {
+      compared: 'always',
+      rowIdentity: 'content',
+      address: 'destination',
+      isErased: true,
+      restore: 'rolledBack',
+    },
   },
   urlTemplate: {
     tag: 13,
@@ -174,7 +198,13 @@ export const textOptions = {
     format: undefined,
     flag: 'url-template',
     description: 'The destination if a path follows the code. {path} is that path, and {1} to {9} are its segments.',
-    roles: { compared: 'always', rowIdentity: 'variant', address: 'destination', isErased: true },
+    roles: {
+      compared: 'always',
+      rowIdentity: 'variant',
+      address: 'destination',
+      isErased: true,
+      restore: 'rolledBack',
+    },
   },
 } as const satisfies Record<string, TextOptionSpec>;
 
@@ -194,7 +224,7 @@ export const optionAttributes = {
     max: 253_402_300_799_999,
     apiName: 'validFrom',
     description: 'Visitors get 404 until this time.',
-    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false },
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false, restore: 'higher' },
   },
   /** The hash may be revealed only in an administrator's export. */
   passwordHash: {
@@ -202,29 +232,41 @@ export const optionAttributes = {
     kind: 'line',
     maxBytes: 160,
     apiName: 'password',
-    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: true },
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: true, restore: 'newer' },
   },
   maxVisits: {
     tag: 8,
     kind: 'number',
     max: 1_000_000_000,
     description: 'The exact number of visits that are redirected; 1 makes a one-time link.',
-    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false },
+    roles: { compared: 'always', rowIdentity: 'content', address: 'none', isErased: false, restore: 'lower' },
   },
   rules: {
     tag: 10,
     kind: 'rules',
-    roles: { compared: 'always', rowIdentity: 'content', address: 'destination', isErased: true },
+    roles: {
+      compared: 'always',
+      rowIdentity: 'content',
+      address: 'destination',
+      isErased: true,
+      restore: 'rolledBack',
+    },
   },
   /** The visits that counted towards `maxVisits` before the link was imported. */
-  importedVisits: { tag: 11, kind: 'number', max: 1_000_000_000, apiName: 'usedVisits', roles: bookkeeping },
+  importedVisits: {
+    tag: 11,
+    kind: 'number',
+    max: 1_000_000_000,
+    apiName: 'usedVisits',
+    roles: { ...bookkeeping, restore: 'higher' },
+  },
   redirectStatus: {
     tag: 17,
     kind: 'number',
     max: 308,
     description:
       'The HTTP status of the redirect: 301, 302, 303, 307 or 308. Of the other options, it allows only forwardQuery.',
-    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false },
+    roles: { compared: 'always', rowIdentity: 'variant', address: 'none', isErased: false, restore: 'derived' },
   },
   ...textOptions,
   ...booleanOptions,
@@ -246,21 +288,21 @@ export const linkAttributes = {
   },
   ...optionAttributes,
   /** See `confirmation.ts`. */
-  confirmChoice: { tag: 26, kind: 'number', max: 2, roles: bookkeeping },
+  confirmChoice: { tag: 26, kind: 'number', max: 2, roles: { ...bookkeeping, restore: 'derived' } },
   /** See `blocked-link.ts`. */
   block: {
     tag: 15,
     kind: 'number',
     max: 2,
     apiName: 'blocked',
-    roles: { compared: 'byPresence', rowIdentity: 'none', address: 'none', isErased: false },
+    roles: { compared: 'byPresence', rowIdentity: 'none', address: 'none', isErased: false, restore: 'block' },
   },
   blockCause: {
     tag: 18,
     kind: 'line',
     maxBytes: 320,
     apiName: 'blocked',
-    roles: { compared: 'never', rowIdentity: 'none', address: 'none', isErased: true },
+    roles: { compared: 'never', rowIdentity: 'none', address: 'none', isErased: true, restore: 'block' },
   },
 } as const satisfies Record<string, StoredSpec>;
 

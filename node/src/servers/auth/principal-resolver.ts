@@ -3,8 +3,9 @@
 import { hash } from 'node:crypto';
 import { revocationLimits } from '@shortlink/common/people/token-id.ts';
 import { userIdOf } from '@shortlink/common/people/user-ids.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
 import { apiKeyPrefix } from '../../services/people/api-keys.ts';
-import type { ApiKey, ApiKeys } from '../../services/people/api-keys.ts';
+import type { ApiKeys } from '../../services/people/api-keys.ts';
 import type { Session, Sessions } from '../../services/people/sessions.ts';
 import { keySuspension, loadHolder, personSuspension } from '../../services/people/suspensions.ts';
 import type { Teams } from '../../services/people/teams.ts';

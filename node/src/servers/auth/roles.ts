@@ -3,8 +3,8 @@
 import { read, write } from '@shortlink/api/permissions.ts';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
+import type { ApiKey, NewApiKey } from '../../core/access/stored-key.ts';
 import { apiKeyPrefix } from '../../services/people/api-keys.ts';
-import type { ApiKey, NewApiKey } from '../../services/people/api-keys.ts';
 import { parseGrant } from './grants.ts';
 import { limitedPrincipal, scopedPrincipal, unforgedIdentity } from './principals.ts';
 import type { Principal } from './principals.ts';

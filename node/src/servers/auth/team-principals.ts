@@ -4,8 +4,9 @@
 // selection of every list and report, which `ownerLimitOf` in owner-fields.ts decides.
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { teamPrefix } from '@shortlink/common/people/team-names.ts';
+import type { Team } from '../../core/access/stored-team.ts';
 import { isMember } from '../../services/people/teams.ts';
-import type { Member, Team, Teams } from '../../services/people/teams.ts';
+import type { Member, Teams } from '../../services/people/teams.ts';
 import type { Principal } from './principals.ts';
 
 /** Returns undefined for a principal that belongs to no team. A signed token has only the grants that it names. */

@@ -3,7 +3,7 @@
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { teamNameOf } from '@shortlink/common/people/team-names.ts';
 import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
-import type { ApiKey } from '../../services/people/api-keys.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
 import { commonRole, readOwnGrant } from '../../services/people/role-limits.ts';
 import type { Teams } from '../../services/people/teams.ts';
 import type { User, Users } from '../../services/people/users.ts';

@@ -11,8 +11,8 @@ import {
   UpdateKeyResponseSchema,
 } from '@shortlink/proto/managed.ts';
 import type { Key, KeySettings } from '@shortlink/proto/managed.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
 import type { DomainService } from '../../services/links/domains/domains.ts';
-import type { ApiKey } from '../../services/people/api-keys.ts';
 import type { ManagedKeys, ManagedKeySettings } from '../../services/people/managed-keys.ts';
 import type { Owners } from '../../services/people/owners.ts';
 import { authenticationDisabled } from '../auth/authorization.ts';

@@ -5,9 +5,9 @@ import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import type { EventDetails } from '@shortlink/common/admin/audit-events.ts';
 import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
 import { userPrefix } from '@shortlink/common/people/user-ids.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
 import type { Domain } from '../../core/cluster/cluster-map.ts';
 import { apiKeyPrefix } from '../../services/people/api-keys.ts';
-import type { ApiKey } from '../../services/people/api-keys.ts';
 
 export type Describe = (target: string, details: EventDetails) => void;
 

@@ -2,9 +2,10 @@
 // Creates, lists, expires and revokes API keys. Each key is one replicated record, changed by compare-and-set.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { isPersonName, mayNamePerson } from '@shortlink/common/people/owner-names.ts';
-import { roles } from '@shortlink/common/people/roles.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
-import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { ApiKey, NewApiKey } from '../../core/access/stored-key.ts';
+import { isApiKey } from '../../core/access/stored-key.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import { retentionNowMs } from '../../core/cluster/retention-hold.ts';
 import { callWithin, shortened } from '../../ports/deadline.ts';
 import { checkCreatorId, checkExpiry } from '../links/fields/link-fields.ts';
@@ -17,30 +18,9 @@ import { ifAvailable } from '../shared/if-available.ts';
 import { derivedUserId, hashOf, idRangeOf, newChildId, newId, newToken } from '../shared/secrets.ts';
 import { RecordCache } from './record-cache.ts';
 import { addressIn, idsOf, union } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 
 /** The principal ID of an API key is this prefix followed by the key's ID. */
 export const apiKeyPrefix = 'key:';
-
-export interface NewApiKey {
-  readonly name: string;
-  readonly role: Role | 'custom';
-  /** Ignored unless the role is `custom`. */
-  readonly grants?: readonly string[] | undefined;
-  readonly creatorId: string;
-  /** Makes this a personal key, which has that user's current role instead of permissions of its own. */
-  readonly userId?: string | undefined;
-  /** Makes this a held key, whose permissions that user's current role limits. Ignored if `isApplication` is set. */
-  readonly holderId?: string | undefined;
-  /** Only on stored keys whose holder has no record yet: the holder's owner ID, if it is not `creatorId`. */
-  readonly ownerId?: string | undefined;
-  /** Set if the key belongs to no person, whatever its creator ID is. */
-  readonly isApplication?: boolean | undefined;
-  /** Makes this a managed key. See managed-keys.ts. */
-  readonly managedRegion?: string | undefined;
-  readonly expiresAtMs?: number | undefined;
-  readonly requestsPerMinute?: number | undefined;
-}
 
 /** For each field, undefined keeps the current value and null removes it. */
 export interface ApiKeyChanges {
@@ -50,36 +30,6 @@ export interface ApiKeyChanges {
   readonly expiresAtMs?: number | null | undefined;
   readonly requestsPerMinute?: number | null | undefined;
 }
-
-export interface ApiKey extends NewApiKey {
-  readonly id: string;
-  /** SHA-256 of each valid token. There is more than one only if the create request was retried. */
-  readonly hashes: readonly string[];
-  readonly createdAtMs: number;
-  readonly createdBy: string;
-  readonly revokedAtMs?: number | undefined;
-  readonly lastUsedAtMs?: number | undefined;
-}
-
-const isApiKey = hasFields<ApiKey>({
-  id: isText,
-  name: isText,
-  role: isOneOf(...roles, 'custom'),
-  grants: isOptional(isListOf(isText)),
-  creatorId: isText,
-  userId: isOptional(isText),
-  holderId: isOptional(isText),
-  ownerId: isOptional(isText),
-  isApplication: isOptional(isFlag),
-  managedRegion: isOptional(isText),
-  hashes: isListOf(isText),
-  createdAtMs: isCount,
-  createdBy: isText,
-  expiresAtMs: isOptional(isCount),
-  requestsPerMinute: isOptional(isCount),
-  revokedAtMs: isOptional(isCount),
-  lastUsedAtMs: isOptional(isCount),
-});
 
 const revokedRetentionMs = 30 * 24 * 60 * 60_000;
 const lastUseResolutionMs = 60 * 60_000;

@@ -3,11 +3,12 @@
 // at some addresses. Every operation on a person acts on the result of `belongingsOf`, so no two can disagree.
 // The functions throw ServiceError. docs/spec/people.md specifies the rules.
 import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { isUnrevoked } from './api-keys.ts';
-import type { ApiKey, ApiKeys } from './api-keys.ts';
+import type { ApiKeys } from './api-keys.ts';
 import { addressesOf, addressIn, distinct, idsOf, isLive, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 import type { User, Users } from './users.ts';
 
 export interface PeopleStores {

@@ -3,14 +3,14 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { userPrefix } from '@shortlink/common/people/user-ids.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import type { BanService } from '../links/bans/bans.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { apiKeyPrefix, isUnrevoked, principalIdOf } from './api-keys.ts';
-import type { ApiKey } from './api-keys.ts';
 import type { PeopleStores } from './directory.ts';
 import { hasOnlyKeys, idsOf, principalIdsOf, union } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 
 export interface KeyStores extends PeopleStores {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what a user has set up that outlasts disabling or deleting them.
+import type { ApiKey } from '../../core/access/stored-key.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import type { Webhooks, WebhookStatus } from '../admin/webhooks/webhooks.ts';
 import type { SharedReports } from '../analytics/shared-reports/shared-reports.ts';
 import type { StoredReport } from '../analytics/shared-reports/storage/report-records.ts';
 import { principalIdOf } from './api-keys.ts';
-import type { ApiKey } from './api-keys.ts';
 import { wholeDirectory } from './directory.ts';
 import type { Belongings, PeopleStores } from './directory.ts';
 import { principalIdsOf } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 
 export interface IntegrationServices extends PeopleStores {
   readonly webhooks: Webhooks;

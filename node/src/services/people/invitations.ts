@@ -10,6 +10,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { invitationIn } from '@shortlink/common/people/invitation-url.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { creatorIdOf, normalAddress, userIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
+import type { Invitation, Invited, StoredUser } from '../../core/access/stored-user.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
@@ -24,7 +25,6 @@ import { personSuspension } from './suspensions.ts';
 import { deleteSessions, endInvalidInvitations } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, noAccount, principalIdsOf, union } from './user-record.ts';
-import type { Invitation, Invited, StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
 

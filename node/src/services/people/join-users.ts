@@ -8,6 +8,7 @@
 // Until the third write, the source is an ordinary user, so an interruption locks nobody out. The functions throw
 // ServiceError.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { isEnabled } from './directory.ts';
@@ -16,7 +17,6 @@ import { describePerson } from './people.ts';
 import { deleteSessions, disableUser, endInvalidInvitations } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, hasOnlyKeys, idsOf, isLive, ownerIdsOf, union } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User, Users } from './users.ts';
 
@@ -59,7 +59,7 @@ export function joined(users: Users, target: StoredUser, source: StoredUser): St
   const both = [target, source];
   const lead = leadOf(users, target, source);
   const { issuer, subject, objectId, name, email, isEmailUnverified, groups, invited, lastSignInAtMs } = lead;
-  const isConfirmed = both.some((user) => users.confirmedAddressOf(user) === addressIn(email)) || undefined;
+  const isConfirmed = both.some((user) => users.confirmedAddressOf(user) === addressIn(email)) || lead.isEmailConfirmed;
   const linked = [invited, target.invited, source.invited].find((one) => one?.externalId !== undefined);
   return {
     ...target,

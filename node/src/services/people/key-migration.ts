@@ -4,20 +4,20 @@
 // be repeated after a crash, after a restore and on several nodes at once. The functions throw ServiceError.
 import { parseOwner } from '@shortlink/common/people/owner-names.ts';
 import { roles } from '@shortlink/common/people/roles.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import { callWithin } from '../../ports/deadline.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { JobScheduler, ledShards } from '../shared/leader-jobs.ts';
 import type { JobTools } from '../shared/leader-jobs.ts';
 import { isUnrevoked } from './api-keys.ts';
-import type { ApiKey } from './api-keys.ts';
 import { isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { detachKey, heldKeysOf, isOwnerIdOfPerson } from './held-keys.ts';
 import type { DetachStores } from './held-keys.ts';
 import { hasPeopleLevel } from './people-level.ts';
 import { addressIn, isLive } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 
 const roundIntervalMs = 1000;

@@ -6,13 +6,14 @@ import { limits } from '@shortlink/common/limits.ts';
 import { mayNamePerson } from '@shortlink/common/people/owner-names.ts';
 import { roles } from '@shortlink/common/people/roles.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
 import { regionOf } from '../../core/cluster/regions.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { readMap } from '../shared/call-admin.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { isUnrevoked } from './api-keys.ts';
-import type { ApiKey, ApiKeys } from './api-keys.ts';
+import type { ApiKeys } from './api-keys.ts';
 
 export interface ManagedKeySettings {
   readonly role: string;

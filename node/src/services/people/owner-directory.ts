@@ -5,10 +5,10 @@
 import { personPrefix } from '@shortlink/common/people/owner-names.ts';
 import { teamPrefix } from '@shortlink/common/people/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
-import type { ApiKey } from './api-keys.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
+import type { Team } from '../../core/access/stored-team.ts';
 import { isUnresolved } from './owners.ts';
 import type { Owners, ResolveOptions } from './owners.ts';
-import type { Team } from './teams.ts';
 import { idsOf, ownerIdsOf, principalIdsOf, union } from './user-record.ts';
 import type { User, Users } from './users.ts';
 

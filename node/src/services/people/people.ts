@@ -2,12 +2,12 @@
 // Finds people by ID and by address, and derives the IDs of the people who successively begin at an address (ADR 0074).
 // The functions throw ServiceError.
 import { userPrefix } from '@shortlink/common/people/user-ids.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { addressIn, union } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
 

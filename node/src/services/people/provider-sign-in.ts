@@ -2,6 +2,7 @@
 // Turns a profile from the identity provider into a user and a session.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, userPrefix } from '@shortlink/common/people/user-ids.ts';
+import type { Profile } from '../../core/access/stored-user.ts';
 import { SignInError } from '../../ports/identity-provider.ts';
 import { bannedValues } from '../links/write/restrictions.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
@@ -13,7 +14,7 @@ import type { ScimUsers } from './scim-users.ts';
 import type { NewSession } from './sessions.ts';
 import { deleteSessions, endInvalidInvitations, revokeLeftovers, suspendUser } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
-import type { Profile, SignInProfile } from './user-policy.ts';
+import type { SignInProfile } from './user-policy.ts';
 import { addressIn, hasOnlyKeys } from './user-record.ts';
 import type { User } from './users.ts';
 

@@ -9,6 +9,7 @@
 // change only if the account's modification time is older.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
@@ -22,7 +23,6 @@ import { listedAt } from './people.ts';
 import { deactivate, reactivate } from './user-lifecycle.ts';
 import type { UserStores } from './user-lifecycle.ts';
 import { addressIn, union } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 import type { User } from './users.ts';
 
 /** Further attributes are stored only to be returned to the provider. */

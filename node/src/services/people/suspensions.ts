@@ -2,7 +2,7 @@
 // Decides whether a person or their key has access now, and if not, says why and what restores it.
 import { teamNameOf } from '@shortlink/common/people/team-names.ts';
 import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
-import type { ApiKey } from './api-keys.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
 import type { PeopleStores } from './directory.ts';
 import { bindKey } from './key-migration.ts';
 import type { Teams } from './teams.ts';

@@ -2,7 +2,8 @@
 // Stores teams. A team owns the links with the creator ID `team:NAME`, and its record only says who may act for it.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { teamEntriesMax, teamNameOf } from '@shortlink/common/people/team-names.ts';
-import { hasFields, isListOf, isText } from '@shortlink/common/shape.ts';
+import type { Team } from '../../core/access/stored-team.ts';
+import { isTeam } from '../../core/access/stored-team.ts';
 import { anonymousCreatorId, checkCreatorId } from '../links/fields/link-fields.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
@@ -10,14 +11,6 @@ import type { RecordStore } from '../records/records.ts';
 import type { QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { RecordCache } from './record-cache.ts';
 import { isInGroup } from './user-policy.ts';
-
-export interface Team {
-  readonly name: string;
-  /** Users in any of these provider groups are members. */
-  readonly groups: readonly string[];
-  /** The creator IDs of further members: `user:ID`, or that of an API key. */
-  readonly members: readonly string[];
-}
 
 /** What a caller's membership depends on. */
 export interface Member {
@@ -33,7 +26,6 @@ interface PutOptions extends WriteOptions {
 
 type StoredTeam = Team & { readonly revision: number };
 
-const isTeam = hasFields<Team>({ name: isText, groups: isListOf(isText), members: isListOf(isText) });
 const maxTeams = 1000;
 
 export function isMember({ groups, members }: Team, member: Member): boolean {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { userPrefix } from '@shortlink/common/people/user-ids.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import { missingFrom } from '../admin/audit-log/event-details.ts';
 import type { EventService } from '../admin/audit-log/events.ts';
-import type { StoredUser } from './user-record.ts';
 
 type UserState = StoredUser & { readonly isDeactivated: boolean };
 

@@ -3,10 +3,11 @@
 // its user, so one write ends their access. The credentials are also revoked, and again before the user is readmitted, so
 // that none of them returns. All functions throw ServiceError.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ApiKey } from '../../core/access/stored-key.ts';
+import type { StoredUser } from '../../core/access/stored-user.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { principalIdOf } from './api-keys.ts';
-import type { ApiKey } from './api-keys.ts';
 import { belongingsOf, isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { heldKeysOf, revokeKeys } from './held-keys.ts';
@@ -15,7 +16,6 @@ import { listedAt } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
 import { principalIdsOf } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 import type { User } from './users.ts';
 
 export interface UserStores extends KeyStores {

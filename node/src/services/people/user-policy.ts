@@ -3,19 +3,7 @@
 import { roles } from '@shortlink/common/people/roles.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { bareIssuer } from '@shortlink/common/people/user-ids.ts';
-
-/** A person as the identity provider describes them. Only the issuer and the subject identify them. */
-export interface Profile {
-  readonly issuer: string;
-  readonly subject: string;
-  /** The `oid` claim of Entra ID. Set only if `oidc.scimClaim` selects it. */
-  readonly objectId?: string | undefined;
-  readonly name: string;
-  readonly email?: string | undefined;
-  /** Set if the provider says so. Some providers never report whether an address is verified. */
-  readonly isEmailUnverified?: boolean | undefined;
-  readonly groups: readonly string[];
-}
+import type { Profile } from '../../core/access/stored-user.ts';
 
 export interface SignInProfile extends Profile {
   /** The address in lower case, if the provider vouches for it. It is not stored. */

@@ -5,6 +5,8 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { bareIssuer } from '@shortlink/common/people/user-ids.ts';
+import type { Profile, StoredUser } from '../../core/access/stored-user.ts';
+import { isUser } from '../../core/access/stored-user.ts';
 import { callWithin, shortened } from '../../ports/deadline.ts';
 import type { EventService } from '../admin/audit-log/events.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
@@ -21,7 +23,7 @@ import { RecordCache } from './record-cache.ts';
 import { SignInOptions } from './sign-in-options.ts';
 import { userEvent } from './user-event.ts';
 import { externalIdOf, keyGraceMs, roleOf } from './user-policy.ts';
-import type { Profile, SignInProfile, UserPolicy } from './user-policy.ts';
+import type { SignInProfile, UserPolicy } from './user-policy.ts';
 import {
   addressesOf,
   addressIn,
@@ -31,13 +33,11 @@ import {
   ifKnownAs,
   indexKeysOf,
   isMerged,
-  isUser,
   noAccount,
   signedOut,
   tombstone,
   union,
 } from './user-record.ts';
-import type { StoredUser } from './user-record.ts';
 
 export interface User extends StoredUser {
   /** Set by the provider through SCIM, independently of `disabled`, which administrators set. */
@@ -123,7 +123,7 @@ export class Users {
     const address = addressIn(email);
     if (address === undefined) return undefined;
     // A user of generation 0 may lack the flag, but has that ID only through an invitation and a verified sign-in.
-    return invited !== undefined || isEmailConfirmed === true || id === this.idOfAddress(address) ? address : undefined;
+    return (isEmailConfirmed ?? (invited !== undefined || id === this.idOfAddress(address))) ? address : undefined;
   }
 
   /** Whether the user has merely claimed their address, as some providers allow. Such an address selects nobody. */

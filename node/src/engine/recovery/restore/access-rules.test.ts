@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
-import type { ApiKey } from '../../../services/people/api-keys.ts';
+import type { ApiKey } from '../../../core/access/stored-key.ts';
+import type { StoredUser } from '../../../core/access/stored-user.ts';
 import { noAccount, tombstone } from '../../../services/people/user-record.ts';
-import type { StoredUser } from '../../../services/people/user-record.ts';
 import { laterPerson, remainingKey, remainingPerson, remainingReport, remainingTeam } from './access-rules.ts';
 
 const key: ApiKey = { id: 'k', name: 'ci', role: 'editor', creatorId: 'ci', hashes: [], createdAtMs: 1, createdBy: '' };
@@ -14,9 +14,11 @@ const signedIn: StoredUser = { ...base, issuer: 'https://id.test', subject: 'ann
 it.each<[Partial<ApiKey>, Partial<ApiKey>]>([
   [{ revokedAtMs: 5 }, { revokedAtMs: 5 }],
   [{ role: 'viewer' }, { role: 'viewer' }],
-  [{ role: 'auditor' }, { role: 'auditor' }],
+  [{ role: 'auditor' }, { role: 'viewer' }],
+  [{ requestsPerMinute: 1 }, { requestsPerMinute: 1 }],
+  [{ creatorId: 'key:k', isApplication: true }, { creatorId: 'key:k' }],
   [{ expiresAtMs: 7 }, { expiresAtMs: 7 }],
-  [{ role: 'admin', requestsPerMinute: 1, lastUsedAtMs: 3 }, {}],
+  [{ role: 'admin', creatorId: 'other', lastUsedAtMs: 3 }, {}],
 ])('of the later change %j to a key, %j remains', (change, kept) => {
   expect(remainingKey(key, { ...key, ...change })).toEqual({ ...key, ...kept });
 });
@@ -24,6 +26,12 @@ it.each<[Partial<ApiKey>, Partial<ApiKey>]>([
 it('a key keeps its earlier expiry', () => {
   const expiring = { ...key, expiresAtMs: 7 };
   expect(remainingKey(expiring, key)).toBe(expiring);
+});
+
+it('a viewer and a member have no access in common', () => {
+  expect(remainingKey({ ...key, role: 'member' }, { ...key, role: 'viewer' }).expiresAtMs).toBe(key.createdAtMs);
+  const as = (role: 'member' | 'viewer'): StoredUser => ({ ...invited, invited: { ...invitation, role } });
+  expect(remainingPerson(as('member'), as('viewer'), undefined)).toEqual({ ...as('member'), disabled: true });
 });
 
 it.each<[string, StoredUser, StoredUser, Partial<StoredUser>]>([
@@ -35,11 +43,15 @@ it.each<[string, StoredUser, StoredUser, Partial<StoredUser>]>([
     'gets an address that is not confirmed',
     { ...signedIn, email: 'ann@a.test', isEmailConfirmed: true },
     { ...signedIn, email: 'boss@a.test' },
-    { email: 'boss@a.test', isEmailConfirmed: undefined },
+    { isEmailConfirmed: false },
   ],
-  ['moves to the provider', invited, signedIn, { ...signedIn, invited: undefined }],
+  ['moves to the provider', invited, signedIn, { ...signedIn, invited: undefined, groups: [] }],
+  ['changes groups', signedIn, { ...signedIn, groups: ['staff', 'auditors'] }, { groups: ['staff'] }],
+  ['is suspended', signedIn, { ...signedIn, suspendedAtMs: 2 }, { suspendedAtMs: 2 }],
+  ['is suspended below level 13', { ...signedIn, lastSignInAtMs: 9 }, signedIn, { lastSignInAtMs: 1 }],
+  ['gets a shorter grace period', signedIn, { ...signedIn, keysLapseAtMs: 2 }, { keysLapseAtMs: 2 }],
   ['is promoted', invited, { ...invited, invited: { ...invitation, role: 'admin' } }, {}],
-  ...[{ role: 'member' } as const, { sessionEpoch: '2' }, { externalId: 'leaver' }].map(
+  ...[{ role: 'member' } as const, { sessionEpoch: '2' }, { externalId: 'leaver', issuer: 'https://id.test' }].map(
     (change): [string, StoredUser, StoredUser, Partial<StoredUser>] => {
       const after = { invited: { ...invitation, ...change } };
       return [`gets ${JSON.stringify(change)}`, invited, { ...invited, ...after }, after];
@@ -80,12 +92,15 @@ it('a later holder of restored keys is kept if those keys would give them more a
 
 it('a team keeps only the members and groups of both states', () => {
   const team = { name: 'news', members: ['a', 'b'], groups: ['staff'] };
-  expect(remainingTeam(team, { members: ['b', 'c'], groups: ['staff', 'all'] })).toEqual({ ...team, members: ['b'] });
-  expect(remainingTeam(team, { members: ['a', 'b', 'c'], groups: ['staff'] })).toBe(team);
-  expect(remainingTeam(team, undefined)).toEqual({ name: 'news', members: [], groups: [] });
+  expect(remainingTeam(team, { ...team, members: ['b', 'c'], groups: ['staff', 'all'] })).toEqual({
+    ...team,
+    members: ['b'],
+  });
+  expect(remainingTeam(team, { ...team, members: ['a', 'b', 'c'] })).toBe(team);
 });
 
 it('a report keeps a later limit, and regains one that was lifted', () => {
-  const limited = { domain: 'a.test' };
-  expect([remainingReport({}, limited), remainingReport(limited, {})]).toEqual([limited, limited]);
+  const open = { hash: '', issuerId: '', createdBy: '', createdAtMs: 0 };
+  const limited = { ...open, domain: 'a.test' };
+  expect([remainingReport(open, limited), remainingReport(limited, open)]).toEqual([limited, limited]);
 });

@@ -1,185 +1,124 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides what remains of a key, person, team, shared report or webhook, given its restored and its newer version. A rule returns
-// the restored version itself if nothing was withdrawn, and never gives more access than the newer version does.
-// The types name only the stored fields that the rules read. All other fields are preserved.
+// Decides what remains of a key, person, team, shared report or webhook, given its restored and its newer version. What
+// remains has only the access that both versions have. Each function returns the restored version itself if that is all of it.
 import { includesRole } from '@shortlink/common/people/included-roles.ts';
 import { roles } from '@shortlink/common/people/roles.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
-import { hasFields, isCount, isFlag, isListOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { normalAddress } from '@shortlink/common/people/user-ids.ts';
+import type { ApiKey } from '../../../core/access/stored-key.ts';
+import type { Report } from '../../../core/access/stored-report.ts';
+import type { Team } from '../../../core/access/stored-team.ts';
+import type { Invited, StoredUser } from '../../../core/access/stored-user.ts';
+import type { Webhook } from '../../../core/access/stored-webhook.ts';
+import { common, either, lower, newerIf, newerValue, remaining } from './field-rules.ts';
+import type { Versions } from './field-rules.ts';
 
-export interface Key {
-  readonly name: string;
-  readonly role: Role | 'custom';
-  readonly creatorId: string;
-  readonly holderId?: string | undefined;
-  readonly isApplication?: boolean | undefined;
-  readonly expiresAtMs?: number | undefined;
-  readonly revokedAtMs?: number | undefined;
+/** Returns the highest role that both include. A viewer and a member have none. */
+function commonRole(restored: Role, newer: Role): Role | undefined {
+  return roles.findLast((role) => includesRole(restored, role) && includesRole(newer, role));
 }
 
-interface Invited {
-  readonly role: Role;
-  readonly sessionEpoch: string;
-  readonly externalId?: string | undefined;
-  readonly issuer?: string | undefined;
+function commonKeyRole({ restored, newer }: Versions<ApiKey>): ApiKey['role'] | undefined {
+  return restored.role === 'custom' || newer.role === 'custom' ? restored.role : commonRole(restored.role, newer.role);
 }
 
-export interface Person {
-  readonly id: string;
-  readonly issuer: string;
-  readonly subject: string;
-  readonly objectId?: string | undefined;
-  readonly name: string;
-  readonly email?: string | undefined;
-  readonly isEmailUnverified?: boolean | undefined;
-  readonly isEmailConfirmed?: boolean | undefined;
-  readonly groups: readonly string[];
-  readonly disabled: boolean;
-  readonly suspendedAtMs?: number | undefined;
-  readonly invited?: Invited | undefined;
-  readonly isTombstone?: boolean | undefined;
-  readonly mergedInto?: string | undefined;
-  readonly unfinishedMerge?: string | undefined;
-  readonly formerIds?: readonly string[] | undefined;
-  readonly formerCreatorIds?: readonly string[] | undefined;
-}
+/** A key that was detached from a person has lost that person's links. Any other change of its owner is a transfer. */
+const ifDetached = newerIf<ApiKey>(({ newer }) => newer.creatorId === `key:${newer.id}`);
 
-export interface Team {
-  readonly groups: readonly string[];
-  readonly members: readonly string[];
-}
-
-export interface Report {
-  readonly code?: string | undefined;
-  readonly createRevision?: number | undefined;
-  readonly tag?: string | undefined;
-  readonly utmCampaign?: string | undefined;
-  readonly creatorId?: string | undefined;
-  readonly domain?: string | undefined;
-}
-
-export interface Webhook {
-  readonly id: string;
-  readonly url: string;
-  readonly types: readonly string[];
-  readonly creatorId?: string | undefined;
-  readonly key: string;
-  readonly rotation?: object | undefined;
-  readonly paused?: string | undefined;
-}
-
-export const isKey = hasFields<Key>({
-  name: isText,
-  role: isOneOf(...roles, 'custom'),
-  creatorId: isText,
-  holderId: isOptional(isText),
-  isApplication: isOptional(isFlag),
-  expiresAtMs: isOptional(isCount),
-  revokedAtMs: isOptional(isCount),
+export const remainingKey = remaining<ApiKey>({
+  role: (role, _, both) => commonKeyRole(both) ?? role,
+  expiresAtMs: (restored, newer, both) => (commonKeyRole(both) ? lower(restored, newer) : both.restored.createdAtMs),
+  revokedAtMs: either,
+  requestsPerMinute: lower,
+  holderId: either,
+  creatorId: ifDetached,
+  grants: ifDetached,
+  isApplication: 'rolledBack',
+  hashes: 'rolledBack',
+  id: 'rolledBack',
+  name: 'rolledBack',
+  userId: 'rolledBack',
+  ownerId: 'rolledBack',
+  managedRegion: 'rolledBack',
+  createdAtMs: 'rolledBack',
+  createdBy: 'rolledBack',
+  lastUsedAtMs: 'rolledBack',
 });
 
-export const isPerson = hasFields<Person>({
-  id: isText,
-  issuer: isText,
-  subject: isText,
-  objectId: isOptional(isText),
-  name: isText,
-  email: isOptional(isText),
-  isEmailUnverified: isOptional(isFlag),
-  isEmailConfirmed: isOptional(isFlag),
-  groups: isListOf(isText),
-  disabled: isFlag,
-  suspendedAtMs: isOptional(isCount),
-  invited: isOptional(
-    hasFields<Invited>({
-      role: isOneOf(...roles),
-      sessionEpoch: isText,
-      externalId: isOptional(isText),
-      issuer: isOptional(isText),
-    }),
-  ),
-  isTombstone: isOptional(isFlag),
-  mergedInto: isOptional(isText),
-  unfinishedMerge: isOptional(isText),
-  formerIds: isOptional(isListOf(isText)),
-  formerCreatorIds: isOptional(isListOf(isText)),
+const remainingInvited = remaining<Invited>({
+  role: (restored, newer) => commonRole(restored, newer) ?? restored,
+  sessionEpoch: newerValue,
+  externalId: newerIf(({ newer }) => newer.externalId !== undefined),
+  issuer: newerIf(({ newer }) => newer.externalId !== undefined),
+  // Every invitation names its cluster's restore count, so none is valid after a restore, whoever has issued it.
+  invitation: 'rolledBack',
+  invitedBy: 'rolledBack',
 });
 
-export const isTeam = hasFields<Team>({ groups: isListOf(isText), members: isListOf(isText) });
-export const isReport = hasFields<Report>({
-  code: isOptional(isText),
-  createRevision: isOptional(isCount),
-  tag: isOptional(isText),
-  utmCampaign: isOptional(isText),
-  creatorId: isOptional(isText),
-  domain: isOptional(isText),
+function hasSameAddress({ restored, newer }: Versions<StoredUser>): boolean {
+  return normalAddress(restored.email ?? '') === normalAddress(newer.email ?? '');
+}
+
+/** Whether the person's later account is theirs in the restored state too. A changed address may have led to an intruder's. */
+function keepsAccount(both: Versions<StoredUser>): boolean {
+  const { restored, newer } = both;
+  if (newer.invited !== undefined) return false;
+  return restored.subject === newer.subject || (hasSameAddress(both) && newer.isEmailUnverified !== true);
+}
+
+/** Whether an invited person has later lost their role, without a replacement that the restored state allows. */
+function hasLostRole(both: Versions<StoredUser>): boolean {
+  const { restored, newer } = both;
+  if (restored.invited === undefined) return false;
+  return newer.invited ? commonRole(restored.invited.role, newer.invited.role) === undefined : !keepsAccount(both);
+}
+
+const remainingUser = remaining<StoredUser>({
+  disabled: (restored, newer, both) => restored || newer || hasLostRole(both),
+  suspendedAtMs: either,
+  keysLapseAtMs: lower,
+  // Below feature level 13, a suspension moves this time back.
+  lastSignInAtMs: lower,
+  groups: common,
+  invited(restored, newer, both) {
+    if (keepsAccount(both)) return undefined;
+    return restored && newer ? remainingInvited(restored, newer) : restored;
+  },
+  issuer: newerIf(keepsAccount),
+  subject: newerIf(keepsAccount),
+  objectId: newerIf(keepsAccount),
+  email: 'rolledBack',
+  // A former address may be someone else's by now, whose first single sign-on must not continue this person.
+  isEmailConfirmed: (restored, _, both) => (hasSameAddress(both) ? restored : false),
+  isEmailUnverified: (restored, newer, both) => (hasSameAddress(both) ? (restored ?? newer) : restored),
+  id: 'rolledBack',
+  name: 'rolledBack',
+  createdAtMs: 'rolledBack',
+  creatorId: 'rolledBack',
+  revokedKeyIds: 'rolledBack',
+  accountIds: 'rolledBack',
+  formerIds: 'rolledBack',
+  formerCreatorIds: 'rolledBack',
+  unfinishedMerge: 'rolledBack',
+  mergedInto: 'rolledBack',
+  isTombstone: 'rolledBack',
 });
-export const isWebhookList = isListOf(
-  hasFields<Webhook>({
-    id: isText,
-    url: isText,
-    types: isListOf(isText),
-    creatorId: isOptional(isText),
-    key: isText,
-    rotation: isOptional(hasFields<object>({})),
-    paused: isOptional(isText),
-  }),
-);
-
-/** Undoes a promotion, and keeps any other change. */
-function remainingRole(restored: Role, newer: Role): Role {
-  return includesRole(newer, restored) ? restored : newer;
-}
-
-export function remainingKey(restored: Key, newer: Key): Key {
-  const role =
-    restored.role === 'custom' || newer.role === 'custom' ? restored.role : remainingRole(restored.role, newer.role);
-  const endsSooner = (newer.expiresAtMs ?? Infinity) < (restored.expiresAtMs ?? Infinity);
-  return withFields(restored, {
-    role,
-    expiresAtMs: (endsSooner ? newer : restored).expiresAtMs,
-    revokedAtMs: restored.revokedAtMs ?? newer.revokedAtMs,
-  });
-}
 
 /** `target` is the person into whom the newer state has merged this one, directly or through others. */
-export function remainingPerson(restored: Person, newer: Person, target: Person | undefined): Person {
+export function remainingPerson(restored: StoredUser, newer: StoredUser, target: StoredUser | undefined): StoredUser {
   if (restored.isTombstone === true) return (restored.mergedInto === undefined && laterPerson(newer)) || restored;
-  if (newer.isTombstone === true) {
-    if (newer.mergedInto === undefined) return newer;
-    // The merge is undone, but it has ended the role of an invitation, and the target's offboarding covers the source.
-    const hasEnded = restored.invited !== undefined || target?.disabled !== false;
-    return withFields(restored, { disabled: restored.disabled || hasEnded });
-  }
-  const person = withFields(restored, {
-    disabled: restored.disabled || newer.disabled,
-    suspendedAtMs: restored.suspendedAtMs ?? newer.suspendedAtMs,
-  });
-  if (newer.invited === undefined) return withProfile(person, newer);
-  if (restored.invited === undefined) return person;
-  const invited = withFields(restored.invited, {
-    role: remainingRole(restored.invited.role, newer.invited.role),
-    sessionEpoch: newer.invited.sessionEpoch,
-    externalId: newer.invited.externalId ?? restored.invited.externalId,
-    issuer: (newer.invited.externalId === undefined ? restored.invited : newer.invited).issuer,
-  });
-  // The former address may be someone else's, whose sign-in would continue this person.
-  return withFields(person, { invited, email: newer.email });
-}
-
-/** The provider's account decides a person's role and their deactivation, and the next sign-in would replace it anyway. */
-function withProfile(person: Person, newer: Person): Person {
-  const { issuer, subject, objectId, email, isEmailUnverified, isEmailConfirmed, groups } = newer;
-  const changed = withFields(person, { issuer, subject, objectId, email, isEmailUnverified, invited: undefined });
-  const hasLostGroup = person.groups.some((group) => !groups.includes(group));
-  return changed !== person || hasLostGroup ? { ...changed, groups, isEmailConfirmed } : person;
+  if (newer.isTombstone !== true) return remainingUser(restored, newer);
+  if (newer.mergedInto === undefined) return newer;
+  // The merge is undone, but it has ended the role of an invitation, and the target's offboarding covers the source.
+  const hasEnded = restored.invited !== undefined || target?.disabled !== false;
+  return hasEnded && !restored.disabled ? { ...restored, disabled: true } : restored;
 }
 
 /**
  * Returns what is kept of a person who came later. Without a record, one who was disabled could sign in again, and the
  * migration would give the holder of restored keys the highest of the `keyRoles`.
  */
-export function laterPerson(newer: Person, keyRoles: readonly Role[] = []): Person | undefined {
+export function laterPerson(newer: StoredUser, keyRoles: readonly Role[] = []): StoredUser | undefined {
   const { invited, isTombstone } = newer;
   const limits = (role: Role): boolean =>
     invited === undefined ||
@@ -196,21 +135,59 @@ export function laterPerson(newer: Person, keyRoles: readonly Role[] = []): Pers
   return { ...newer, ...unmerged };
 }
 
-/** A deleted team returns without members. */
-export function remainingTeam(restored: Team, newer: Team = { groups: [], members: [] }): Team {
-  const common = (list: keyof Team): readonly string[] => {
-    const kept = restored[list].filter((entry) => newer[list].includes(entry));
-    return kept.length < restored[list].length ? kept : restored[list];
-  };
-  return withFields(restored, { groups: common('groups'), members: common('members') });
+export const remainingTeam = remaining<Team>({ groups: common, members: common, name: 'rolledBack' });
+
+/** The earlier selection may be another client's, so the newer one is kept. */
+const selectionRules = {
+  code: newerValue,
+  createRevision: newerValue,
+  tag: newerValue,
+  utmCampaign: newerValue,
+  creatorId: newerValue,
+};
+
+function isMoved({ restored, newer }: Versions<Report>): boolean {
+  return (Object.keys(selectionRules) as (keyof Report)[]).some((name) => restored[name] !== newer[name]);
 }
 
-/** The earlier selection may be another client's, so the newer one is kept. Only the removal of a domain's limit is undone. */
-export function remainingReport(restored: Report, newer: Report): Report {
-  const { code, createRevision, tag, utmCampaign, creatorId, domain } = newer;
-  const moved = withFields(restored, { code, createRevision, tag, utmCampaign, creatorId });
-  return moved === restored && domain === undefined ? restored : withFields(moved, { domain });
+export const remainingReport = remaining<Report>({
+  ...selectionRules,
+  domain: newerIf((both) => isMoved(both) || both.newer.domain !== undefined),
+  // A report shows only what its sender may see, so the earlier sender could revive it.
+  issuerId: newerValue,
+  createdBy: newerValue,
+  heirId: (restored, newer) => (restored === newer ? restored : undefined),
+  hash: 'rolledBack',
+  title: 'rolledBack',
+  brandDomain: 'rolledBack',
+  view: 'rolledBack',
+  createdAtMs: 'rolledBack',
+});
+
+/** The earlier receiver has lost these events, and an intruder may have chosen the later one. */
+function hasLostAllEvents({ restored, newer }: Versions<Webhook>): boolean {
+  const hasOtherOwner = either(restored.creatorId, newer.creatorId) !== either(newer.creatorId, restored.creatorId);
+  return newer.url !== restored.url || hasOtherOwner || common(restored.types, newer.types).length === 0;
 }
+
+const ifRotated = newerIf<Webhook>(({ restored, newer }) => newer.key !== restored.key);
+
+const remainingWebhook = remaining<Webhook>({
+  types: (restored, newer) => (common(restored, newer).length === 0 ? restored : common(restored, newer)),
+  creatorId: either,
+  paused: (restored, newer, both) => (newer === 'manual' || hasLostAllEvents(both) ? 'manual' : restored),
+  key: newerValue,
+  rotation: ifRotated,
+  rotatedBy: ifRotated,
+  url: 'rolledBack',
+  urlChangedBy: 'rolledBack',
+  id: 'rolledBack',
+  createdAtMs: 'rolledBack',
+  createdBy: 'rolledBack',
+  rebuilds: 'rolledBack',
+  version: 'rolledBack',
+  lastTest: 'rolledBack',
+});
 
 export function remainingWebhooks(restored: readonly Webhook[], newer: readonly Webhook[]): readonly Webhook[] {
   const kept = restored.flatMap((webhook) => {
@@ -218,23 +195,4 @@ export function remainingWebhooks(restored: readonly Webhook[], newer: readonly 
     return later === undefined ? [] : remainingWebhook(webhook, later);
   });
   return restored.every((webhook, i) => kept[i] === webhook) ? restored : kept;
-}
-
-function remainingWebhook(restored: Webhook, newer: Webhook): Webhook {
-  const types = restored.types.filter((type) => newer.types.includes(type));
-  const creatorId = restored.creatorId ?? newer.creatorId;
-  // The earlier receiver has lost these events, and an intruder may have chosen the later one.
-  const hasLostAll = newer.url !== restored.url || types.length === 0 || (newer.creatorId ?? creatorId) !== creatorId;
-  const limited = withFields(restored, {
-    types: types.length === 0 || types.length === restored.types.length ? restored.types : types,
-    creatorId,
-    paused: hasLostAll || newer.paused === 'manual' ? 'manual' : restored.paused,
-  });
-  return newer.key === restored.key ? limited : { ...limited, key: newer.key, rotation: newer.rotation };
-}
-
-/** Returns `value` itself if it already has these fields. */
-function withFields<T extends object>(value: T, fields: Partial<T>): T {
-  const isSame = (Object.keys(fields) as (keyof T)[]).every((name) => fields[name] === value[name]);
-  return isSame ? value : { ...value, ...fields };
 }

@@ -2,7 +2,8 @@
 // Reads what a restored state shows about the old cluster's settings. Node options themselves are not stored.
 // All functions throw ChunkCorruptError, ObjectMissingError and ObjectStoreError.
 import type { ClusterId } from '@shortlink/common/ids.ts';
-import { hasFields, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { hasFields, isListOf, isText } from '@shortlink/common/shape.ts';
+import { isWebhook } from '../../../core/access/stored-webhook.ts';
 import { readShape } from '../../../core/cluster/map-codec.ts';
 import { decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
@@ -10,9 +11,6 @@ import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
 import { tableRows } from './state-rows.ts';
 import type { StateRows } from './state-rows.ts';
 
-const isWebhookList = isListOf(
-  hasFields<{ id: string; paused?: string | undefined }>({ id: isText, paused: isOptional(isText) }),
-);
 const hasLastBackup = hasFields<{ last: { clusterId: string } }>({
   last: hasFields<{ clusterId: string }>({ clusterId: isText }),
 });
@@ -23,7 +21,7 @@ const anonymous = 'anonymous';
 export async function pausedWebhooks(state: StateRows, changed?: Uint8Array): Promise<readonly string[]> {
   const ids: string[] = [];
   for await (const value of valuesOf(state, 'webhook'))
-    for (const { id, paused } of readShape(changed ?? value, isWebhookList) ?? [])
+    for (const { id, paused } of readShape(changed ?? value, isListOf(isWebhook)) ?? [])
       if (paused === undefined) ids.push(id);
   return ids;
 }

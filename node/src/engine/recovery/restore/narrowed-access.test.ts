@@ -3,12 +3,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { expect, it } from 'vitest';
 import { linearizable, timeout } from '../../resharding/testing/resharding-cluster.ts';
-import { restore, start } from './testing/restored-cluster.ts';
+import { restore, start, storedReport, storedWebhook as webhook, url } from './testing/restored-cluster.ts';
 import type { Started } from './testing/restored-cluster.ts';
-
-function webhook(id: string, fields: object = {}): object {
-  return { id, url: 'https://a.test/', types: ['link.created', 'link.deleted'], key: 'old', ...fields };
-}
 
 async function putWebhooks({ run, records }: Started, webhooks: readonly object[]): Promise<void> {
   await run(records('webhook').put('webhooks', JSON.stringify(webhooks), timeout));
@@ -25,8 +21,8 @@ it('webhooks, reports and limited links regain no access, and keep none that was
     ...['deleted', 'rotated', 'moved', 'narrowed'].map((id) => webhook(id)),
     webhook('widened', { creatorId: 'ann' }),
   ]);
-  await run(records('sharedReport').put('r', '{"tag":"spring"}', timeout));
-  await run(records('sharedReport').put('short', '{}', timeout));
+  await run(records('sharedReport').put('r', JSON.stringify(storedReport({ tag: 'spring' })), timeout));
+  await run(records('sharedReport').put('short', JSON.stringify(storedReport()), timeout));
   await old.create('added');
   await old.create('lowered', { maxVisits: 100 });
   await old.create('raised', { maxVisits: 1 });
@@ -40,9 +36,9 @@ it('webhooks, reports and limited links regain no access, and keep none that was
     webhook('widened'),
     webhook('new'),
   ]);
-  await run(records('sharedReport').put('r', '{"tag":"spring-acme"}', timeout));
+  await run(records('sharedReport').put('r', JSON.stringify(storedReport({ tag: 'spring-acme' })), timeout));
   const expiresAtMs = Math.floor(old.cluster.chunks.cluster.nowMs) + 3_600_000;
-  await run(records('sharedReport').put('short', '{}', { ...timeout, expiresAtMs }));
+  await run(records('sharedReport').put('short', JSON.stringify(storedReport()), { ...timeout, expiresAtMs }));
   const limits = { added: 1, lowered: 1, raised: 5 };
   for (const [code, maxVisits] of Object.entries(limits)) {
     await run(links.update(code, { maxVisits }, timeout));
@@ -57,7 +53,7 @@ it('webhooks, reports and limited links regain no access, and keep none that was
     narrowed,
     webhook('widened', { creatorId: 'ann' }),
   ]);
-  expect(await read(restored, 'sharedReport', 'r')).toEqual({ tag: 'spring-acme' });
+  expect(await read(restored, 'sharedReport', 'r')).toEqual(storedReport({ tag: 'spring-acme' }));
   for (const code of Object.keys(limits)) expect(await restored.visit(code), code).toBe('expired');
   expect(restored.report.undone.pausedWebhooks).toEqual(['rotated', 'narrowed', 'widened']);
   expect(restored.report.withdrawn?.lists).toMatchObject({
@@ -66,6 +62,44 @@ it('webhooks, reports and limited links regain no access, and keep none that was
     },
     reports: { items: ['r is limited to spring-acme', 'short keeps its earlier expiry'] },
   });
+});
+
+it('a link that returns to a banned host or owner is blocked, until that ban is lifted (M-I23)', async () => {
+  const old = await start();
+  const { run, links } = old;
+  const bad = 'https://www.bad.test/';
+  const ban = { kind: 'host', value: '*.bad.test' } as const;
+  for (const code of ['moved', 'deleted', 'exempted']) await old.create(code, { url: bad });
+  await run(links.create({ code: 'fallback', url, expiredUrl: bad }, timeout));
+  await run(links.create({ code: 'transferred', url, creatorId: 'spammer' }, timeout));
+  await old.create('harmless');
+  await old.backUp('first');
+  for (const code of ['moved', 'harmless']) await run(links.update(code, { url: `${url}new` }, timeout));
+  await run(links.update('fallback', { expiredUrl: null }, timeout));
+  await run(links.update('exempted', { title: 'Checked' }, timeout));
+  for (const code of ['deleted', 'transferred']) await run(links.delete(code, timeout));
+  for (const one of [ban, { kind: 'owner', value: 'spammer' } as const]) await run(old.bans.add(one, timeout));
+  await old.settle();
+
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  expect(restored.report.withdrawn?.lists.blocks?.items).toEqual(['deleted', 'fallback', 'moved', 'transferred']);
+  expect(await restored.link('moved')).toMatchObject({ url: bad, disabled: true });
+  await restored.run(restored.bans.remove(ban, timeout));
+  const lifted = await restored.run(restored.bans.blockMatching({ ...ban, blocked: false, dryRun: false }, timeout));
+  expect(lifted.codes).toEqual(['deleted', 'fallback', 'moved']);
+});
+
+it('a later limit brings its confirmation page, which still follows the limit', async () => {
+  const old = await start();
+  await old.run(old.links.create({ code: 'a', url, redirectStatus: 301 }, timeout));
+  await old.backUp('first');
+  await old.run(old.links.update('a', { redirectStatus: null, maxVisits: 1 }, timeout));
+  await old.settle();
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  expect(await restored.link('a')).toMatchObject({ maxVisits: 1, confirmVisit: true });
+  expect(await restored.link('a')).not.toHaveProperty('redirectStatus');
+  const unlimited = await restored.run(restored.links.update('a', { maxVisits: null }, timeout));
+  expect(unlimited).not.toHaveProperty('confirmVisit');
 });
 
 it('a mistaken restore does not delete the webhooks that it has rolled back (M-I25)', async () => {

@@ -4,7 +4,6 @@
 // stages of `restoreCluster`. A dry run ends before the first write.
 import { assert, defined } from '@shortlink/common/assert.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
-import { firstLevel } from '@shortlink/common/levels.ts';
 import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
 import { clusterManifestName } from '../../../core/backup/backup-names.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
@@ -12,7 +11,7 @@ import { RestoreError } from '../../../core/backup/restore/restore-error.ts';
 import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
 import type { StoredCluster, StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { withRestoredCaches } from '../../../core/cluster/apply-caches.ts';
-import { levelOf, mapVersionAt } from '../../../core/cluster/cluster-map.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap, ClusterPolicy, RestoredState } from '../../../core/cluster/cluster-map.ts';
 import { initializeWithRanges } from '../../../core/cluster/initialize.ts';
 import { emptyMetaState } from '../../../core/cluster/meta-state.ts';
@@ -22,6 +21,7 @@ import type { KvEngine } from '../../../ports/kv-engine.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { copyChunks } from './copy-chunks.ts';
 import { countRestores, laterRevision } from './count-restores.ts';
+import { keptFields } from './map-rules.ts';
 import { missingIdEntries } from './missing-ids.ts';
 import { NewVolumes } from './new-volumes.ts';
 import { NewerStates } from './newer-states.ts';
@@ -230,17 +230,8 @@ function newState(
   );
   const reason = `rebuilt from cluster ${from}`;
   const { state } = initializeWithRanges({ ...emptyMetaState, timeMs }, record, { ranges: map.shards, reason });
-  // Keep the feature level, because rows and chunks may use that level's formats. If it is below the
-  // minimum, the cluster raises it when it starts.
-  const level = levelOf(map);
-  if (state.map === undefined) return state;
-  const { hostsToRetire, bans } = map;
-  if (level === firstLevel) return { ...state, map: { ...state.map, hostsToRetire, bans } };
-  // Keep the token revocations, because a salvaged volume still has the key with which its node signed tokens.
-  const { domains, retiredHosts, sharedHosts, deniedTokens, tokensEndedMs, caches } = map;
-  const kept = { domains, retiredHosts, hostsToRetire, sharedHosts, bans, deniedTokens, tokensEndedMs };
-  const restored = { ...state.map, version: mapVersionAt(level), level, ...kept };
-  return { ...state, map: { ...withRestoredCaches(restored, caches), clock: map.clock } };
+  const { caches, ...kept } = keptFields(map);
+  return { ...state, map: withRestoredCaches({ ...defined(state.map, 'map of a new cluster'), ...kept }, caches) };
 }
 
 function reportOf(

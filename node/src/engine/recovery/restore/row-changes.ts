@@ -16,9 +16,11 @@ export type WithdrawalKind =
   | 'teams'
   | 'reports'
   | 'webhooks'
+  | 'domains'
   | 'bans'
   | 'blocks'
   | 'passwords'
+  | 'starts'
   | 'visits'
   | 'purges'
   | 'codes';

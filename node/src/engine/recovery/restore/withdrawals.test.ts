@@ -16,6 +16,7 @@ import { importVisits } from '../../../services/analytics/clicks/record/import-v
 import { person } from '../../../services/analytics/clicks/testing/click-cluster.ts';
 import { invitedAdmins } from '../../../services/people/deactivations.ts';
 import { migrateKeys } from '../../../services/people/key-migration.ts';
+import { signIn } from '../../../services/people/provider-sign-in.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
 import { linearizable, splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
@@ -27,11 +28,21 @@ import { previewRestore } from './restore-cluster.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { restoreContext, restoreInMemory } from './testing/restore-in-memory.ts';
-import { backupPolicy, contextOf, copyOf, restore, start, url } from './testing/restored-cluster.ts';
+import {
+  backupPolicy,
+  contextOf,
+  copyOf,
+  restore,
+  start,
+  storedReport,
+  storedWebhook,
+  url,
+} from './testing/restored-cluster.ts';
 import type { Started } from './testing/restored-cluster.ts';
 
 const purgedUrl = 'https://example.com/personal-data';
 const passwordHash = 'hash';
+const limitedReport = JSON.stringify(storedReport({ domain: 'old.example' }));
 
 it('keeps the statistics of an erased owner erased, and counts later clicks', async () => {
   const old = await start();
@@ -84,8 +95,10 @@ async function changedCluster(isCold: boolean) {
   ];
   await run(teams.put({ name: 'news', groups: [], members: ['a', 'b'] }, { ...timeout, checkNew: async () => {} }));
   for (const id of ['stays', 'leaves']) await old.signIn(id);
-  for (const id of ['limited', 'revoked']) await run(records('sharedReport').put(id, '{}', timeout));
-  await run(records('webhook').put('webhooks', '[{"id":"active"},{"id":"off","paused":"manual"}]', timeout));
+  for (const id of ['limited', 'revoked'])
+    await run(records('sharedReport').put(id, JSON.stringify(storedReport()), timeout));
+  const webhooks = [storedWebhook('active'), storedWebhook('off', { paused: 'manual' })];
+  await run(records('webhook').put('webhooks', JSON.stringify(webhooks), timeout));
   await putDomain();
   if (isCold) await cluster.upload();
   await old.backUp('first');
@@ -109,7 +122,7 @@ async function changedCluster(isCold: boolean) {
   await run(teams.put({ name: 'news', groups: [], members: ['b', 'c'] }, { ...timeout, checkNew: async () => {} }));
   await run(old.sessions.deleteAll('leaves', timeout));
   await run(records('sharedReport').delete('revoked', timeout));
-  await run(records('sharedReport').put('limited', '{"domain":"old.example"}', timeout));
+  await run(records('sharedReport').put('limited', limitedReport, timeout));
   await run(old.bans.add({ kind: 'host', value: 'late.test' }, timeout));
   await putDomain('new.example');
   if (isCold) await cluster.upload();
@@ -178,7 +191,7 @@ async function expectWithdrawn(
   expect((await run(restored.teams.find('news', linearizable)))?.members).toEqual(['b']);
   expect([await restored.sessionCount('stays'), await restored.sessionCount('leaves')]).toEqual([isFinal ? 1 : 0, 0]);
   const reports = (await run(records('sharedReport').list({ limit: 10 }, linearizable))).records;
-  expect(reports).toMatchObject([{ id: 'limited', value: '{"domain":"old.example"}' }]);
+  expect(reports).toMatchObject([{ id: 'limited', value: limitedReport }]);
   expect(cluster.map).toMatchObject({ bans: [{ value: 'late.test' }], retiredHosts: [{ host: 'new.example' }] });
 }
 
@@ -550,18 +563,36 @@ it('a link from after a raise of the feature level can be taken from the trash',
   expect(await restored.run(restored.links.restore('flyer', timeout))).toMatchObject({ url });
 });
 
-it('a restore keeps a later suspension, and the address that has replaced one that may be reused', async () => {
+it('a restore rolls back addresses, but no sign-in at one continues its person until it is confirmed', async () => {
   const old = await start();
-  const { users, run } = old;
+  const { users, invitations, run } = old;
   const invite = async (email: string) =>
-    run(users.add(users.newInvited(users.idOfAddress(email, 1), email, 'Name', 'member'), timeout));
-  const [ann, bob] = [await invite('ann@a.test'), await invite('bob@a.test')];
+    run(users.add(users.newInvited(users.idOfAddress(email), email, 'Name', 'admin'), timeout));
+  const idAfterSignIn = async (cluster: Started, email: string): Promise<string> => {
+    const profile = { issuer: userPolicy.issuer, subject: email, name: email, groups: ['members'] };
+    return (await cluster.run(signIn(cluster, { ...profile, email, verifiedAddress: email }, Infinity))).user.id;
+  };
+  const [leaver, renamed, hijacked] = [
+    await invite('ann@a.test'),
+    await invite('bob@a.test'),
+    await invite('cy@a.test'),
+  ];
   await old.backUp('first');
-  await run(users.suspend(ann.id, timeout));
-  await run(users.modify(bob.id, timeout, (user = bob) => ({ ...user, email: 'robert@a.test' })));
+  await run(invitations.assign(leaver, { email: 'former-ann@a.test' }, timeout));
+  await run(invitations.assign(renamed, { email: 'typo@a.test' }, timeout));
+  await run(invitations.assign(hijacked, { email: 'intruder@a.test' }, timeout));
+  expect(await idAfterSignIn(old, 'intruder@a.test')).toBe(hijacked.id);
   await old.settle();
+
   const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
-  const read = { ...timeout, consistency: 'linearizable' } as const;
-  expect(await restored.run(restored.users.find(ann.id, read))).toHaveProperty('suspendedAtMs');
-  expect(await restored.run(restored.users.find(bob.id, read))).toMatchObject({ email: 'robert@a.test' });
+  expect(await restored.run(restored.users.find(leaver.id, linearizable))).toMatchObject({ email: 'ann@a.test' });
+  expect(restored.report.withdrawn?.lists.people?.items.toSorted()).toEqual([
+    'ann@a.test has this former address again, which is not confirmed',
+    'bob@a.test has this former address again, which is not confirmed',
+    'cy@a.test is disabled',
+  ]);
+  expect(await idAfterSignIn(restored, 'ann@a.test')).not.toBe(leaver.id);
+  expect(await idAfterSignIn(restored, 'intruder@a.test')).not.toBe(hijacked.id);
+  await restored.run(restored.invitations.assign(renamed, { email: 'bob@a.test' }, timeout));
+  expect(await idAfterSignIn(restored, 'bob@a.test')).toBe(renamed.id);
 });

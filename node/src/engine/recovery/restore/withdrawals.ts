@@ -8,18 +8,22 @@ import type { SourceOptions } from '../../../core/backup/restore/source-options.
 import type { StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { atLevel } from '../../../core/cluster/apply-level.ts';
 import { levelOf, shardOf } from '../../../core/cluster/cluster-map.ts';
-import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
-import { lostHosts, withLostHosts } from './lost-hosts.ts';
+import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import { erasedRecords } from './erased-records.ts';
+import type { Erased } from './erased-records.ts';
+import { banFinder } from './link-protections.ts';
+import { lostHosts } from './lost-hosts.ts';
 import type { LostHost } from './lost-hosts.ts';
+import { hasBan, remainingMap } from './map-rules.ts';
 import { comparing } from './newer-states.ts';
-import type { Comparison, NewerState } from './newer-states.ts';
+import type { Comparison } from './newer-states.ts';
 import type { OpenSource } from './open-source.ts';
 import { timeOf } from './restore-shard.ts';
 import type { ShardTarget } from './restore-shard.ts';
 import type { Change, WithdrawalKind } from './row-changes.ts';
 import { rowsOfState } from './state-rows.ts';
 import { accessChanges } from './withdrawn-access.ts';
-import { forgottenIds, linkChanges } from './withdrawn-links.ts';
+import { linkChanges } from './withdrawn-links.ts';
 
 export interface WithdrawnList {
   readonly count: number;
@@ -43,7 +47,7 @@ export interface Withdrawals {
   readonly purged?: ReadonlySet<string> | undefined;
   /** The record of the webhooks, if it differs from the restored one. */
   readonly webhooks?: Uint8Array | undefined;
-  /** The restored map, with the later bans, the retired hosts and the highest feature level. */
+  /** The restored map, with what stays withdrawn and the highest feature level. */
   readonly map: ClusterMap;
   readonly changesOf: ShardTarget['changesOf'];
 }
@@ -76,57 +80,50 @@ export async function findWithdrawals(
   const accessByShard = Map.groupBy(access, ({ id }) => shardOf(map, utf8(id))?.id);
   const trashMs = options.historyMs ?? 0;
   const reusesCodes = options.policy?.reuseDeadCodes ?? map.policy.reuseDeadCodes;
+  const keptMap = remainingMap(map, states);
+  const { bans = [], domains = [] } = keptMap;
+  // A ban that every newer state has lifted is restored like any setting, and blocks no further links.
+  const bansOf = banFinder(bans.filter((ban) => maps.some((one) => hasBan(one.bans, ban))));
+  const erased: Erased = { codes: new Set(), owners: new Set() };
   async function* changesOf(shard: StoredShard): AsyncGenerator<readonly Change[]> {
     yield accessByShard.get(shard.info.id) ?? [];
-    yield* linkChanges({ ...comparison, shardTimeMs: timeOf(shard), trashMs, reusesCodes }, shard.info);
+    yield* linkChanges({ ...comparison, shardTimeMs: timeOf(shard), trashMs, reusesCodes, bansOf }, shard.info, erased);
   }
-  const bans = laterBans(map, states);
   const tally = new Tally();
-  tally.add({ listed: bans.map((ban) => ({ kind: 'bans', item: banText(ban) })) });
+  for (const ban of bans) if (!hasBan(map.bans, ban)) tally.list('bans', `${ban.kind} ${ban.value}`);
+  for (const domain of domains) if (!map.domains?.includes(domain)) tally.list('domains', domain.name);
   await comparing(async () => {
     for (const [i, shard] of stored.shards.entries()) {
       context.onProgress('shards compared', i, stored.shards.length);
       for await (const changes of changesOf(shard)) for (const change of changes) tally.add(change);
     }
   });
-  const hosts = states.length === 0 ? undefined : lostHosts(map, maps);
+  for (const code of erased.codes) tally.list('purges', code);
   return {
     withdrawn: { comparedUntilMs: finalAtMs, lists: tally.lists },
-    hosts,
+    hosts: states.length === 0 ? undefined : lostHosts(map, maps),
     webhooks: access.find((change) => change.webhooks !== undefined)?.webhooks,
     removedLinks: tally.removedLinks,
-    purged: tally.purged,
-    map: withLostHosts(bans.length === 0 ? map : { ...map, bans: [...(map.bans ?? []), ...bans] }, hosts ?? []),
+    purged: erased.codes,
+    map: keptMap,
     async *changesOf(shard) {
       yield* changesOf(shard);
-      yield* forgottenIds(restored, shard.info, tally.purged);
+      yield* erasedRecords([restored, ...newer], shard.info, erased);
     },
   };
 }
 
-function banText({ kind, value }: Ban): string {
-  return `${kind} ${value}`;
-}
-
-function laterBans(restored: ClusterMap, newer: readonly NewerState[]): readonly Ban[] {
-  const added = ({ map: { bans = [] }, base }: NewerState): readonly Ban[] =>
-    bans.filter((ban) => base?.map.bans?.some((old) => banText(old) === banText(ban)) !== true);
-  const later = new Map(newer.flatMap(added).map((ban) => [banText(ban), ban]));
-  for (const ban of restored.bans ?? []) later.delete(banText(ban));
-  return [...later.values()];
-}
-
 class Tally {
   readonly lists: Partial<Record<WithdrawalKind, { count: number; readonly items: string[] }>> = {};
-  readonly purged = new Set<string>();
   removedLinks = 0;
 
-  add({ listed, removesLink = false }: Omit<Change, 'rows'>): void {
+  add({ listed, removesLink = false }: Change): void {
     if (removesLink) this.removedLinks++;
-    for (const { kind, item } of listed) {
-      if (kind === 'purges') this.purged.add(item);
-      const list = (this.lists[kind] ??= { count: 0, items: [] });
-      if (list.count++ < listedMax) list.items.push(item);
-    }
+    for (const { kind, item } of listed) this.list(kind, item);
+  }
+
+  list(kind: WithdrawalKind, item: string): void {
+    const list = (this.lists[kind] ??= { count: 0, items: [] });
+    if (list.count++ < listedMax) list.items.push(item);
   }
 }

@@ -5,9 +5,19 @@
 // is a state of another history that never had the record, which shows in its lack of earlier links or audit events.
 import { compareBytes, fromUtf8, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
-import { bareIssuer, emailAddress, normalAddress, userPrefix } from '@shortlink/common/people/user-ids.ts';
-import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
+import { bareIssuer, emailAddress, normalAddress } from '@shortlink/common/people/user-ids.ts';
+import { hasFields, isCount, isListOf, isText } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
+import { isApiKey } from '../../../core/access/stored-key.ts';
+import type { ApiKey } from '../../../core/access/stored-key.ts';
+import { isReport } from '../../../core/access/stored-report.ts';
+import type { Report } from '../../../core/access/stored-report.ts';
+import { isTeam } from '../../../core/access/stored-team.ts';
+import type { Team } from '../../../core/access/stored-team.ts';
+import { isUser } from '../../../core/access/stored-user.ts';
+import type { StoredUser } from '../../../core/access/stored-user.ts';
+import { isWebhook } from '../../../core/access/stored-webhook.ts';
+import type { Webhook } from '../../../core/access/stored-webhook.ts';
 import { withChanges } from '../../../core/backup/restore/with-changes.ts';
 import { readShape } from '../../../core/cluster/map-codec.ts';
 import { decodeLinkRow, linkIn } from '../../../core/links/rows/link-row.ts';
@@ -16,11 +26,6 @@ import { decodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
 import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
 import {
-  isKey,
-  isPerson,
-  isReport,
-  isTeam,
-  isWebhookList,
   laterPerson,
   remainingKey,
   remainingPerson,
@@ -28,7 +33,8 @@ import {
   remainingTeam,
   remainingWebhooks,
 } from './access-rules.ts';
-import type { Key, Person, Report, Team, Webhook } from './access-rules.ts';
+import { keyText, personText, reportText, teamText, webhooksText, nameOf } from './access-texts.ts';
+import type { AccessKind } from './record-rules.ts';
 import { changedRecord } from './row-changes.ts';
 import type { Change, WithdrawalKind } from './row-changes.ts';
 import { alignRows, tableRows } from './state-rows.ts';
@@ -66,7 +72,6 @@ const absent: Content<never> = { value: undefined, expiresAtMs: undefined };
 type Versions<T> = ReadonlyMap<string, Version<T>>;
 
 interface Rule<T> {
-  readonly table: RecordKind;
   readonly shape: Shape<T>;
   readonly kind: WithdrawalKind;
   /** Returns what remains of a record. Undefined stands for an absent one, and `state` has all newer records. */
@@ -85,126 +90,78 @@ const mergesMax = 20;
 const derivedIdBytes = 12;
 const hasCreationTime = hasFields<{ createdAtMs: number }>({ createdAtMs: isCount });
 
-const keys: Rule<Key> = {
-  table: 'apiKey',
-  shape: isKey,
+const keys: Rule<ApiKey> = {
+  shape: isApiKey,
   kind: 'keys',
   remaining: (restored, newer) => restored && newer && remainingKey(restored, newer),
   isFinal: ({ revokedAtMs }) => revokedAtMs !== undefined,
-  label(id, before, after) {
-    if (before === undefined || before.revokedAtMs !== undefined) return undefined;
-    if (after === undefined || after.revokedAtMs !== undefined) return `${id} (${before.name}) is revoked`;
-    const expiry = after.expiresAtMs === undefined ? '' : ` until ${new Date(after.expiresAtMs).toISOString()}`;
-    return `${id} (${before.name}) has the role ${after.role}${expiry}`;
-  },
+  label: keyText,
 };
 
 /** `keyRoles` has the roles of the restored keys, by the ID of their holder. */
-const people = (keyRoles: ReadonlyMap<string, readonly Role[]>): Rule<Person> => ({
-  table: 'user',
-  shape: isPerson,
+const people = (keyRoles: ReadonlyMap<string, readonly Role[]>): Rule<StoredUser> => ({
+  shape: isUser,
   kind: 'people',
   remaining(restored, newer, state) {
     if (restored === undefined) return newer && laterPerson(newer, keyRoles.get(newer.id));
     if (newer === undefined) return restored.disabled ? restored : { ...restored, disabled: true };
-    let target: Person | undefined = newer;
+    let target: StoredUser | undefined = newer;
     for (let i = 0; i < mergesMax && target?.isTombstone === true && target.mergedInto !== undefined; i++)
       target = state.get(target.mergedInto)?.value;
     return remainingPerson(restored, newer, target);
   },
-  label(id, before, after) {
-    const person = before?.isTombstone === true ? after : (before ?? after);
-    if (person === undefined || after === undefined) return undefined;
-    if (after.isTombstone === true) return `${nameOf(person) || userPrefix + id} is deleted`;
-    if (after.disabled) return person === before && before.disabled ? undefined : `${nameOf(person)} is disabled`;
-    if (after.suspendedAtMs !== before?.suspendedAtMs) return `${nameOf(person)} is suspended`;
-    if (after.invited === undefined) return `${nameOf(person)} has the account and groups of their last sign-in`;
-    const { role, externalId } = after.invited;
-    if (externalId !== before?.invited?.externalId) return `${nameOf(person)} is deactivated`;
-    if (before !== undefined && after.email !== before.email) return `${nameOf(person)} has the address ${after.email}`;
-    return role === before?.invited?.role
-      ? `${nameOf(person)} is signed out`
-      : `${nameOf(person)} has the role ${role}`;
-  },
+  label: personText,
 });
 
 const teams: Rule<Team> = {
-  table: 'team',
   shape: isTeam,
   kind: 'teams',
-  remaining: (restored, newer) => restored && remainingTeam(restored, newer),
-  label(id, before, after) {
-    const entries = (team: Team | undefined): readonly string[] => (team ? [...team.members, ...team.groups] : []);
-    const removed = entries(before).filter((entry) => !entries(after).includes(entry));
-    return `${id} lacks ${removed.join(', ')}`;
-  },
+  // A deleted team returns without members.
+  remaining: (restored, newer) =>
+    restored && remainingTeam(restored, newer ?? { ...restored, groups: [], members: [] }),
+  label: teamText,
 };
 
 const reports: Rule<Report> = {
-  table: 'sharedReport',
   shape: isReport,
   kind: 'reports',
   remaining: (restored, newer) => restored && newer && remainingReport(restored, newer),
   endsWithRecord: true,
-  label(id, before, after) {
-    if (after === undefined) return `${id} is revoked`;
-    if (after === before) return `${id} keeps its earlier expiry`;
-    const selection = [after.code, after.tag, after.utmCampaign, after.creatorId, after.domain];
-    return `${id} is limited to ${selection.filter((part) => part !== undefined).join(', ')}`;
-  },
+  label: reportText,
 };
 
 /** One record has all webhooks. */
 const webhooks: Rule<readonly Webhook[]> = {
-  table: 'webhook',
-  shape: isWebhookList,
+  shape: isListOf(isWebhook),
   kind: 'webhooks',
   remaining: (restored, newer) => restored && remainingWebhooks(restored, newer ?? restored),
-  label(_, before = [], after = []) {
-    const changed = before.filter((webhook) => !after.includes(webhook));
-    return changed
-      .map((webhook) =>
-        webhookText(
-          webhook,
-          after.find(({ id }) => id === webhook.id),
-        ),
-      )
-      .join('; ');
-  },
+  label: webhooksText,
 };
-
-function webhookText(before: Webhook, after: Webhook | undefined): string {
-  if (after === undefined) return `${before.id} is deleted`;
-  const changes = [
-    after.key !== before.key && 'keeps its later secret',
-    (after.types !== before.types || after.creatorId !== before.creatorId) && 'gets fewer events',
-    after.paused !== before.paused && 'is paused, because it was later paused or given another URL, owner or events',
-  ];
-  return `${before.id} ${changes.filter((change) => change !== false).join(' and ')}`;
-}
 
 /** @throws ChunkCorruptError, ObjectMissingError, ObjectStoreError */
 export async function accessChanges(comparison: AccessComparison): Promise<readonly AccessChange[]> {
   const histories = comparison.newer.map((rows, i) => new NewerHistory(comparison, rows, comparison.bases[i]));
-  const apply = async <T>(rule: Rule<T>): Promise<readonly AccessChange[]> =>
-    histories.length === 0 ? [] : changesBy(rule, comparison, histories);
-  return [
-    ...(await apply(keys)),
-    ...(await apply(people(await keyRolesByHolder(comparison)))),
-    ...(await apply(await deactivations(comparison))),
-    ...(await apply(teams)),
-    ...(await apply(reports)),
-    ...(await apply(webhooks)),
-    ...(await endedSessions(comparison)),
-  ];
+  const apply = async <T>(table: AccessKind, rule: Rule<T>): Promise<readonly AccessChange[]> =>
+    histories.length === 0 ? [] : changesBy(table, rule, comparison, histories);
+  const changes: Readonly<Record<AccessKind, readonly AccessChange[]>> = {
+    apiKey: await apply('apiKey', keys),
+    user: await apply('user', people(await keyRolesByHolder(comparison))),
+    deactivation: await apply('deactivation', await deactivations(comparison)),
+    team: await apply('team', teams),
+    sharedReport: await apply('sharedReport', reports),
+    webhook: await apply('webhook', webhooks),
+    session: await endedSessions(comparison),
+  };
+  return Object.values(changes).flat();
 }
 
 async function changesBy<T>(
+  table: AccessKind,
   rule: Rule<T>,
   comparison: AccessComparison,
   histories: readonly NewerHistory[],
 ): Promise<readonly AccessChange[]> {
-  const { table, shape } = rule;
+  const { shape } = rule;
   const restored = await versionsIn(comparison.restored, table, shape);
   const results = new Map<string, Content<T>>();
   for (const history of histories) {
@@ -261,7 +218,7 @@ function derivedId(sha256: AccessComparison['sha256'], issuer: string, account: 
 /** Covers the keys from which the migration stores a missing person, with the ID that it gives them. */
 async function keyRolesByHolder({ restored, sha256 }: AccessComparison): Promise<ReadonlyMap<string, readonly Role[]>> {
   const byHolder = new Map<string, readonly Role[]>();
-  for (const { value: key } of (await versionsIn(restored, 'apiKey', isKey)).values()) {
+  for (const { value: key } of (await versionsIn(restored, 'apiKey', isApiKey)).values()) {
     if (key === undefined || key.revokedAtMs !== undefined || key.isApplication === true) continue;
     if (key.role === 'custom' || !emailAddress.test(key.creatorId)) continue;
     const id = key.holderId ?? derivedId(sha256, '', normalAddress(key.creatorId));
@@ -276,7 +233,7 @@ async function deactivations({ restored, newer, sha256 }: AccessComparison): Pro
   let hasInvitedAdmin = false;
   const issuers = new Set<string>();
   for (const state of newer.length === 0 ? [] : [restored, ...newer]) {
-    for (const { value: person } of (await versionsIn(state, 'user', isPerson)).values()) {
+    for (const { value: person } of (await versionsIn(state, 'user', isUser)).values()) {
       hasInvitedAdmin ||= state === restored && person?.invited?.role === 'admin';
       if (person === undefined || person.issuer === '') continue;
       issuers.add(bareIssuer(person.issuer));
@@ -288,7 +245,6 @@ async function deactivations({ restored, newer, sha256 }: AccessComparison): Pro
   for (const issuer of hasInvitedAdmin ? issuers : [])
     labels.set(derivedId(sha256, issuer, ''), 'invited administrators must use single sign-on');
   return {
-    table: 'deactivation',
     shape: hasFields<{ atMs: number }>({ atMs: isCount }),
     kind: 'people',
     remaining: (own, other) => own ?? other,
@@ -312,10 +268,6 @@ async function endedSessions(comparison: AccessComparison): Promise<readonly Acc
     }
   }
   return changes;
-}
-
-function nameOf({ name, email }: Person): string {
-  return email ?? name;
 }
 
 async function versionsIn<T>(state: StateRows, table: RecordKind, shape: Shape<T>): Promise<Versions<T>> {

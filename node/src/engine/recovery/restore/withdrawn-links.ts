@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds what newer states have withdrawn from the links of a restored shard: blocks, passwords, used visits and purges.
+// Finds what newer states have withdrawn from the links of a restored shard: blocks, protections, used visits and purges.
 // A link that only a newer state has is restored as a deleted link, which reserves its code and lets its owner undelete it.
-import { defined } from '@shortlink/common/assert.ts';
-import { emptyBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { individualCause, withBlock } from '../../../core/links/rows/blocked-link.ts';
 import { encodeHistory, versionsOf } from '../../../core/links/rows/link-history.ts';
@@ -19,17 +17,18 @@ import {
 import type { LinkRow } from '../../../core/links/rows/link-row.ts';
 import { encodeVisitCount, visitsOf } from '../../../core/links/rows/link-visits.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
-import { afterPurge, decodeEvent, encodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
-import type { RecordKind, RecordRow } from '../../../core/statemachine/rows/record-row.ts';
-import { erasedHead } from '../../../core/statemachine/rows/series-row.ts';
+import type { RecordRow } from '../../../core/statemachine/rows/record-row.ts';
+import { isOverviewSeries } from '../../../core/statemachine/rows/series-row.ts';
 import { differingRows } from './differing-rows.ts';
-import { isErasedOwner, ownerErasures } from './erased-owners.ts';
+import type { Erased } from './erased-records.ts';
 import type { ChangedRow } from './hot-rows.ts';
+import { keptProtections, protectionKinds } from './link-protections.ts';
+import type { BanFinder } from './link-protections.ts';
+import { kindsWith } from './record-rules.ts';
 import { changedRecord, changedRow } from './row-changes.ts';
 import type { Change, RecordContent, RowPlace, WithdrawalKind } from './row-changes.ts';
-import { alignRows, tableRows } from './state-rows.ts';
-import type { AlignedRow, Span, StateRows } from './state-rows.ts';
+import type { AlignedRow, Span, StateRows, Table } from './state-rows.ts';
 
 export interface LinkComparison {
   readonly restored: StateRows;
@@ -43,9 +42,10 @@ export interface LinkComparison {
   readonly trashMs: number;
   /** Whether the codes of deleted links are free, so that only a block reserves one. */
   readonly reusesCodes: boolean;
+  readonly bansOf: BanFinder;
 }
 
-const tables = ['link', 'linkHistory', 'linkVisits', 'linkPurge'] as const;
+const tables: readonly Table[] = ['link', ...kindsWith('compared', 'link')];
 
 /** What one state has stored under a code. */
 interface StoredLink {
@@ -60,28 +60,38 @@ interface StoredLink {
   readonly inherited?: StoredLink | undefined;
 }
 
-type PlaceOf = (table: (typeof tables)[number]) => RowPlace;
+type PlaceOf = (table: Table) => RowPlace;
 
-/** @throws ChunkCorruptError, ObjectMissingError, ObjectStoreError */
-export async function* linkChanges(comparison: LinkComparison, shard: Span): AsyncGenerator<readonly Change[]> {
-  if (comparison.newer.length === 0) return;
-  const states = [comparison.restored, ...comparison.newer];
-  const purged = new Set<string>();
-  const bases = comparison.bases.filter((base) => base !== undefined);
-  const owners = new Set<string>();
-  const isMarker = (_: unknown, i: number): boolean =>
-    i < states.length * tables.length && tables[i % tables.length] === 'linkPurge';
-  for await (const rows of differingRows([...states, ...bases], tables, shard)) {
-    for (const { id, values } of rows) if (isErasedOwner(id, values.filter(isMarker))) owners.add(id);
-    yield rows.flatMap((row) => changeOf(comparison, row, purged) ?? []);
+/** Adds what the newer states have erased to `erased`. @throws ChunkCorruptError, ObjectMissingError, ObjectStoreError */
+export async function* linkChanges(
+  comparison: LinkComparison,
+  shard: Span,
+  erased: Erased,
+): AsyncGenerator<readonly Change[]> {
+  const { restored, newer, bases } = comparison;
+  if (newer.length === 0) return;
+  for await (const rows of differingRows(
+    [restored, ...newer, ...bases.filter((base) => base !== undefined)],
+    tables,
+    shard,
+  )) {
+    // The marker of an erased owner is stored like that of a link.
+    for (const row of rows.filter(({ id }) => isOverviewSeries(id))) {
+      const revisionIn = (state: number): number => decodeRecordRow(valueIn(row, state, 'linkPurge'))?.revision ?? 0;
+      if (newer.some((_, i) => revisionIn(i + 1) > revisionIn(0))) erased.owners.add(row.id);
+    }
+    yield rows.flatMap((row) => changeOf(comparison, row, erased.codes) ?? []);
   }
-  if (owners.size > 0) yield* ownerErasures(states, shard, owners);
-  if (purged.size > 0) yield* erasures(states, shard, purged);
 }
 
-function changeOf(comparison: LinkComparison, { id, values }: AlignedRow, purged: Set<string>): Change | undefined {
-  const stored = (state: number): StoredLink | undefined => storedLink(id, values.slice(state * tables.length));
-  const placeOf: PlaceOf = (table) => ({ table, id, before: values[tables.indexOf(table)] });
+function valueIn({ values }: AlignedRow, state: number, table: Table): Uint8Array | undefined {
+  return values[state * tables.length + tables.indexOf(table)];
+}
+
+function changeOf(comparison: LinkComparison, aligned: AlignedRow, purged: Set<string>): Change | undefined {
+  const { id } = aligned;
+  const stored = (state: number): StoredLink | undefined => storedLink(aligned, state);
+  const placeOf: PlaceOf = (table) => ({ table, id, before: valueIn(aligned, 0, table) });
   const restored = stored(0);
   const bases = comparison.bases.filter((base) => base !== undefined);
   const newer = comparison.bases
@@ -102,16 +112,27 @@ function changeOf(comparison: LinkComparison, { id, values }: AlignedRow, purged
   const same = newer.filter(
     (one) => one.link === undefined || restored.link === undefined || isSameLink(one, restored),
   );
-  return restricted(placeOf, restored, same);
+  return restricted(placeOf, restored, same, newBanOf(comparison, restored, last));
 }
 
-function storedLink(code: string, [value, ...records]: AlignedRow['values']): StoredLink | undefined {
+/** Returns the ban that a rollback would evade. A link that is served despite a ban was exempted from it. */
+function newBanOf({ bansOf }: LinkComparison, { row, link }: StoredLink, last: StoredLink): string | undefined {
+  if (revisionOf(last.row) <= revisionOf(row)) return undefined;
+  const exempted = last.row.kind === 'live' && !last.row.link.disabled ? bansOf(last.row.link) : [];
+  return bansOf(link ?? (row.kind === 'dead' ? { expiredUrl: row.dead.expiredUrl } : {})).find(
+    (ban) => !exempted.includes(ban),
+  );
+}
+
+function storedLink(aligned: AlignedRow, state: number): StoredLink | undefined {
+  const value = valueIn(aligned, state, 'link');
   if (value === undefined) return undefined;
-  const row = decodeLinkRow(code, value);
-  const [history, visits, marker] = records.slice(0, tables.length - 1).map(decodeRecordRow);
+  const row = decodeLinkRow(aligned.id, value);
+  const recordIn = (table: Table): RecordRow | undefined => decodeRecordRow(valueIn(aligned, state, table));
+  const history = recordIn('linkHistory');
   const link = linkIn(row) ?? versionsOf(row, history?.value, 0)[0]?.link;
-  const count = link === undefined ? 0 : visitsOf(visits?.value, link.createRevision);
-  return { row, link, history, visits: count, purgeRevision: marker?.revision ?? 0 };
+  const count = link === undefined ? 0 : visitsOf(recordIn('linkVisits')?.value, link.createRevision);
+  return { row, link, history, visits: count, purgeRevision: recordIn('linkPurge')?.revision ?? 0 };
 }
 
 function isSameLink(a: StoredLink, b: StoredLink): boolean {
@@ -159,47 +180,37 @@ function deletedRow(timeMs: number, revision: Revision, isHeld: boolean): Uint8A
   return encodeLinkRow({ kind: 'dead', dead: { reason: 'deleted', timeMs, revision, block } });
 }
 
-/** `newer` has the other states of the same link, oldest first. */
-function restricted(placeOf: PlaceOf, restored: StoredLink, newer: readonly StoredLink[]): Change | undefined {
+/** `newer` has the other states of the same link, oldest first. `ban` is the cause of a block that none of them has. */
+function restricted(
+  placeOf: PlaceOf,
+  restored: StoredLink,
+  newer: readonly StoredLink[],
+  ban: string | undefined,
+): Change | undefined {
   const { row, link } = restored;
   // Another history may still have a block or a password that the restored one has removed.
   const later = newer.filter((one) => revisionOf(one.row) > revisionOf(row));
-  const hasBlocked = (one: StoredLink): boolean =>
-    isBlocked(one.row) && !(one.inherited && isBlocked(one.inherited.row));
-  const hasSetPassword = (one: StoredLink): boolean =>
-    one.link?.passwordHash !== undefined && one.link.passwordHash !== one.inherited?.link?.passwordHash;
-  const blocking = isBlocked(row) ? undefined : later.findLast(hasBlocked);
-  const passwordHash = later.findLast(hasSetPassword)?.link?.passwordHash;
-  const hasNewPassword = link !== undefined && passwordHash !== undefined && passwordHash !== link.passwordHash;
+  const blocking = later.findLast((one) => isBlocked(one.row) && !(one.inherited && isBlocked(one.inherited.row)));
+  const blocks = !isBlocked(row) && (blocking ?? ban) !== undefined;
+  const kept = link && keptProtections(link, later);
   const visits = Math.max(...newer.map((one) => one.visits));
-  const limitOf = (one: StoredLink): number =>
-    one.link?.maxVisits === one.inherited?.link?.maxVisits ? Infinity : (one.link?.maxVisits ?? Infinity);
-  const maxVisits = Math.min(link?.maxVisits ?? Infinity, ...later.map(limitOf));
-  const hasNewLimit = link !== undefined && maxVisits < (link.maxVisits ?? Infinity);
-  const hasNewVisits = link !== undefined && maxVisits < Infinity && visits > restored.visits;
-  const found: readonly (WithdrawalKind | false)[] = [
-    blocking !== undefined && 'blocks',
-    hasNewPassword && 'passwords',
-    (hasNewVisits || hasNewLimit) && 'visits',
-  ];
-  const listed = found.flatMap((kind) => (kind === false ? [] : { kind, item: placeOf('link').id }));
-  if (listed.length === 0) return undefined;
-  const restrict = (version: Link): Link => {
-    // A permanent redirect can neither ask for a password nor count visits.
-    const limited = hasNewLimit ? { ...version, maxVisits, redirectStatus: undefined } : version;
-    const guarded = hasNewPassword ? { ...limited, passwordHash, redirectStatus: undefined } : limited;
-    return blocking === undefined ? guarded : withBlock(guarded, true, blocking.link?.blockCause);
-  };
+  const hasNewVisits =
+    link !== undefined && (kept?.maxVisits ?? link.maxVisits) !== undefined && visits > restored.visits;
+  const kinds = new Set<WithdrawalKind>(kept && protectionKinds(kept));
+  if (blocks) kinds.add('blocks');
+  if (hasNewVisits) kinds.add('visits');
+  if (kinds.size === 0) return undefined;
+  const cause = blocking === undefined ? ban : blocking.link?.blockCause;
+  const restrict = (version: Link): Link =>
+    blocks ? withBlock({ ...version, ...kept }, true, cause) : { ...version, ...kept };
   const rows = (revision: Revision): readonly ChangedRow[] => {
     const count = hasNewVisits && { value: encodeVisitCount({ ...link, visits }), expiresAtMs: undefined };
     return [
       ...(count === false ? [] : [changedRecord(placeOf('linkVisits'), count, revision)]),
-      ...(blocking !== undefined || hasNewPassword || hasNewLimit
-        ? rewritten(placeOf, restored, { restrict, blocks: blocking !== undefined, revision })
-        : []),
+      ...(blocks || kept !== undefined ? rewritten(placeOf, restored, { restrict, blocks, revision }) : []),
     ];
   };
-  return { listed, rows };
+  return { listed: Array.from(kinds, (kind) => ({ kind, item: placeOf('link').id })), rows };
 }
 
 /** Returns a link's row together with its history, because commands expect both in the same generation. */
@@ -224,82 +235,4 @@ function rewritten(
     { kind: 'dead', dead: { ...dead, revision, ...(blocks ? { block: { expiredUrl } } : { expiredUrl }) } },
     history && versions.length > 0 ? { ...history, value: encodeHistory(versions) } : history,
   );
-}
-
-/** Returns a record of a purged link as the purge leaves it, or undefined if it is deleted. */
-type Erase = (record: RecordRow) => RecordContent | undefined;
-
-const remove: Erase = () => undefined;
-/** Follows the code in the IDs of a link's click series, unlike in those of a creator whose ID equals the code. */
-const ofClicks = /^\0[ct]\d+(?:\0|$)/;
-
-/** The records that `purgeLink` erases, other than the history and the shared reports. */
-const erasedRecords: readonly { readonly kind: RecordKind; readonly suffix?: RegExp; readonly erase: Erase }[] = [
-  { kind: 'linkVisits', erase: remove },
-  { kind: 'formerDestinations', erase: remove },
-  { kind: 'linkFlag', erase: remove },
-  { kind: 'dismissal', erase: remove },
-  { kind: 'seriesHead', suffix: ofClicks, erase: () => ({ value: erasedHead, expiresAtMs: undefined }) },
-  { kind: 'seriesBucket', suffix: ofClicks, erase: remove },
-  { kind: 'clickRow', suffix: ofClicks, erase: remove },
-  {
-    kind: 'event',
-    erase({ value, expiresAtMs }) {
-      const kept = afterPurge(decodeEvent(value));
-      return kept && { value: encodeEvent(kept), expiresAtMs };
-    },
-  },
-];
-
-async function* erasures(
-  states: readonly StateRows[],
-  shard: Span,
-  purged: ReadonlySet<string>,
-): AsyncGenerator<readonly Change[]> {
-  for (const { kind, suffix, erase } of erasedRecords) {
-    // A series whose clicks are all in segments has a head only in the state that purged it.
-    const inputs = (kind === 'seriesHead' ? states : states.slice(0, 1)).map((state) => tableRows(state, kind, shard));
-    for await (const rows of alignRows(inputs)) {
-      yield rows.flatMap(({ id, values }): Change | never[] => {
-        const code = defined(id.split('\0', 1)[0], 'a routing key');
-        if (!purged.has(code) || suffix?.test(id.slice(code.length)) === false) return [];
-        const record = values.map(decodeRecordRow).find((one) => one !== undefined);
-        const place = { table: kind, id, before: values[0] };
-        return record ? { listed: [], rows: (revision) => [changedRecord(place, erase(record), revision)] } : [];
-      });
-    }
-  }
-  // Chunks are cleaned only of what was erased before the marker was written.
-  for await (const rows of alignRows(states.map((state) => tableRows(state, 'linkPurge', shard))))
-    yield rows.filter(({ id }) => purged.has(id)).map(purgeMarker);
-}
-
-function purgeMarker({ id, values: [before] }: AlignedRow): Change {
-  const marker = { value: emptyBytes, expiresAtMs: undefined };
-  return {
-    listed: [{ kind: 'purges', item: id }],
-    rows: (revision) => [changedRecord({ table: 'linkPurge', id, before }, marker, revision)],
-  };
-}
-
-/** Removes purged links from the records of their external IDs, which can be in any shard. */
-export async function* forgottenIds(
-  restored: StateRows,
-  shard: Span,
-  purged: ReadonlySet<string>,
-): AsyncGenerator<readonly Change[]> {
-  if (purged.size === 0) return;
-  for await (const rows of alignRows([tableRows(restored, 'externalId', shard)])) {
-    yield rows.flatMap(({ id, values: [before] }): Change | never[] => {
-      const record = decodeRecordRow(before);
-      const entries = record ? (JSON.parse(fromUtf8(record.value)) as readonly Pick<Link, 'code'>[]) : [];
-      const kept = entries.filter(({ code }) => !purged.has(code));
-      if (kept.length === entries.length) return [];
-      const content = kept.length === 0 ? undefined : { value: utf8(JSON.stringify(kept)), expiresAtMs: undefined };
-      return {
-        listed: [],
-        rows: (revision) => [changedRecord({ table: 'externalId', id, before }, content, revision)],
-      };
-    });
-  }
 }

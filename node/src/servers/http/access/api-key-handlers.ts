@@ -5,9 +5,10 @@ import type { apiKey, apiKeyOperations, newApiKey } from '@shortlink/api/resourc
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { creatorIdOf, looksLikeUser } from '@shortlink/common/people/user-ids.ts';
+import type { ApiKey, NewApiKey } from '../../../core/access/stored-key.ts';
 import { anonymousCreatorId } from '../../../services/links/fields/link-fields.ts';
 import { apiKeyPrefix, principalIdOf } from '../../../services/people/api-keys.ts';
-import type { ApiKey, ApiKeys, NewApiKey } from '../../../services/people/api-keys.ts';
+import type { ApiKeys } from '../../../services/people/api-keys.ts';
 import { detachKey } from '../../../services/people/held-keys.ts';
 import { describePerson } from '../../../services/people/people.ts';
 import { keySuspension, loadHolder } from '../../../services/people/suspensions.ts';

@@ -3,7 +3,7 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { describe, expect, test, vi } from 'vitest';
-import type { NewApiKey } from '../../../services/people/api-keys.ts';
+import type { NewApiKey } from '../../../core/access/stored-key.ts';
 import { migrateKeys } from '../../../services/people/key-migration.ts';
 import { freshMs } from '../../../services/people/record-cache.ts';
 import { userPolicy } from '../../testing/api-fixture.ts';

@@ -2,11 +2,11 @@
 // Implements the operations on domains.
 import { read, write } from '@shortlink/api/permissions.ts';
 import type { domainOperations } from '@shortlink/api/resources/domains.ts';
+import { admits } from '@shortlink/common/links/domains.ts';
 import { teamPrefix } from '@shortlink/common/people/team-names.ts';
 import type { DomainService, SavedDomain } from '../../../services/links/domains/domains.ts';
 import { defaultAddressOf } from '../../../services/links/domains/short-urls.ts';
 import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
-import { admits } from '../../../services/links/write/restrictions.ts';
 import type { Teams } from '../../../services/people/teams.ts';
 import type { Principal } from '../../auth/principals.ts';
 import { isInTeam } from '../../auth/team-principals.ts';

@@ -2,7 +2,7 @@
 // Checks the invariants of docs/spec/people.md after an event, by trying every credential that was ever issued.
 import { defined } from '@shortlink/common/assert.ts';
 import { creatorIdOf } from '@shortlink/common/people/user-ids.ts';
-import type { StoredUser } from '../../../services/people/user-record.ts';
+import type { StoredUser } from '../../../core/access/stored-user.ts';
 import type { Principal } from '../../auth/principals.ts';
 import type { UserJson } from '../../http/access/user-json.ts';
 import { options } from './cluster.ts';

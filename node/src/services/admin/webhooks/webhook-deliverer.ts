@@ -6,6 +6,7 @@
 import type { PauseReason } from '@shortlink/common/admin/webhooks.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import type { Attempt, Webhook } from '../../../core/access/stored-webhook.ts';
 import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import type { CancelTimer, Timers } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
@@ -15,7 +16,7 @@ import { NewestEvents } from '../audit-log/newest-events.ts';
 import { attemptTimeoutMs, concurrentMessages, readBacklog, sendMessage } from './webhook-messages.ts';
 import type { Backlog, WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, backoffOf, isSuccess } from './webhook-records.ts';
-import type { Attempt, Backoff, Progress, Webhook } from './webhook-records.ts';
+import type { Backoff, Progress } from './webhook-records.ts';
 
 export interface DelivererTools extends WebhookTools {
   readonly timers: Timers;

@@ -3,6 +3,7 @@
 import { toBase64 } from '@exodus/bytes/base64.js';
 import { webhookLimits } from '@shortlink/common/admin/webhooks.ts';
 import { fromHex, utf8 } from '@shortlink/common/bytes.ts';
+import type { Attempt, Webhook } from '../../../core/access/stored-webhook.ts';
 import { ownerHash } from '../../../core/statemachine/rows/event-row.ts';
 import type { AuditEvent } from '../../../core/statemachine/rows/event-row.ts';
 import type { HttpSender } from '../../../ports/http-sender.ts';
@@ -11,7 +12,7 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { newId } from '../../shared/secrets.ts';
 import type { EventPage, EventQuery, EventService } from '../audit-log/events.ts';
 import { overlapOf } from './webhook-records.ts';
-import type { Attempt, Progress, Webhook } from './webhook-records.ts';
+import type { Progress } from './webhook-records.ts';
 
 export interface WebhookTools extends ServiceDependencies {
   readonly events: EventService;

@@ -6,6 +6,7 @@ import { defaultWebhookTypes, webhookLimits } from '@shortlink/common/admin/webh
 import type { PauseReason } from '@shortlink/common/admin/webhooks.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
+import type { Attempt, Webhook } from '../../../core/access/stored-webhook.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { checkUrl } from '../../links/fields/allowed-urls.ts';
@@ -16,7 +17,6 @@ import { newId } from '../../shared/secrets.ts';
 import { attemptTimeoutMs, readBacklog, secretOf, sendMessage } from './webhook-messages.ts';
 import type { WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, backoffOf, isSuccess, overlapOf } from './webhook-records.ts';
-import type { Attempt, Webhook } from './webhook-records.ts';
 
 interface NewWebhook {
   readonly url: string;

@@ -3,12 +3,12 @@
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
 import { defaultDomain } from '@shortlink/common/links/domains.ts';
+import type { Report } from '../../../core/access/stored-report.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import type { SelectionDependencies } from '../clicks/query/link-selection.ts';
 import { countLinks, domainOf, firstDomain } from './report-selection.ts';
 import type { Selection } from './report-selection.ts';
-import type { Report } from './storage/report-records.ts';
 
 export type BrandDependencies = ServiceDependencies & SelectionDependencies;
 

@@ -2,13 +2,13 @@
 // Decides which links a report covers, and finds the domains that they are on.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import type { Report, Subject } from '../../../core/access/stored-report.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import { normalizeUtm } from '../../../ports/utm-values.ts';
 import { codeFilter, tagFilter } from '../../links/fields/link-filters.ts';
 import { listLinks, summarizeLinks } from '../clicks/query/link-selection.ts';
 import type { ClickOptions, LinkSelector, SelectionDependencies } from '../clicks/query/link-selection.ts';
 import { restrictLinks } from '../clicks/query/restrict-links.ts';
-import type { Report, Subject } from './storage/report-records.ts';
 
 export type Selection = Pick<Report, keyof Subject | 'creatorId' | 'domain'>;
 

@@ -6,6 +6,7 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
 import { teamNameOf } from '@shortlink/common/people/team-names.ts';
 import { RateLimiter } from '@shortlink/common/throttling/rate-limiter.ts';
+import type { Report, Subject } from '../../../core/access/stored-report.ts';
 import { retentionNowMs } from '../../../core/cluster/retention-hold.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
@@ -36,7 +37,7 @@ import type { DomainLinks, Selection } from './report-selection.ts';
 import { ReportTokens } from './report-tokens.ts';
 import type { TokenDependencies } from './report-tokens.ts';
 import { findReports, newReportId, reportStore } from './storage/report-records.ts';
-import type { Report, StoredReport, Subject } from './storage/report-records.ts';
+import type { StoredReport } from './storage/report-records.ts';
 
 interface NewReport extends Selection, Pick<Report, 'issuerId' | 'title' | 'brandDomain' | 'view'> {
   /** Who can get the token again. */

@@ -2,7 +2,7 @@
 // Evaluates the restrictions that administrators set at run time: bans, and the creators and reserved codes of a domain.
 // They are part of the cluster map, so a write needs no read to check them (ADR 0066).
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import { admits, defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../../ports/shards.ts';
 import type { DestinationPolicy } from '../fields/allowed-urls.ts';
@@ -47,13 +47,6 @@ export function checkNotBanned({ bans }: ClusterMap, creatorIds: readonly (strin
   bannedOwners.set(bans, owners);
   const banned = creatorIds.find((id) => id !== undefined && owners.has(id));
   if (banned !== undefined) throw new ServiceError('forbidden', `an administrator has banned the owner ${banned}`);
-}
-
-/** Whether a domain with these creators accepts the links of an owner. */
-export function admits(creators: readonly string[], creatorId: string): boolean {
-  const isCreator = (id: string): boolean =>
-    id.endsWith('*') ? creatorId.startsWith(id.slice(0, -1)) : id === creatorId;
-  return creators.length === 0 || creators.some(isCreator);
 }
 
 /** @throws ServiceError forbidden unless the link's domain accepts its creator and its code */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SystemRandom } from '../../../../../node/src/adapters/system/system-random.ts';
-import type { ApiKey } from '../../../../../node/src/services/people/api-keys.ts';
+import type { ApiKey } from '../../../../../node/src/core/access/stored-key.ts';
 import { jsonRecords } from '../../../../../node/src/services/records/json-records.ts';
 import { newRecordStore } from '../../../../../node/src/services/records/records.ts';
 import { fakeDependencies } from '../../../../../node/src/services/testing/fake-shards.ts';

@@ -3,6 +3,8 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
+import type { Report } from '../../../../core/access/stored-report.ts';
+import type { Webhook } from '../../../../core/access/stored-webhook.ts';
 import { servicesOver } from '../../../../servers/testing/api-fixture.ts';
 import { takeVisit } from '../../../../services/links/visit/visit-limits.ts';
 import { newRecordStore } from '../../../../services/records/records.ts';
@@ -73,6 +75,17 @@ export async function start(options: Partial<ChunkClusterOptions> = {}) {
 }
 
 export type Started = Awaited<ReturnType<typeof start>>;
+
+/** Returns a stored report with these fields. */
+export function storedReport(fields: Partial<Report> = {}): Report {
+  return { hash: '', issuerId: '', createdBy: '', createdAtMs: 0, ...fields };
+}
+
+/** Returns a stored webhook with these fields. */
+export function storedWebhook(id: string, fields: Partial<Webhook> = {}): Webhook {
+  const events = { url: 'https://a.test/', types: ['link.created', 'link.deleted'], key: 'old' } as const;
+  return { id, ...events, createdAtMs: 0, createdBy: '', rebuilds: 0, version: 0, ...fields };
+}
 
 export function copyOf(bucket: MemoryBucket): MemoryBucket {
   const copy = new MemoryBucket();
