@@ -158,7 +158,9 @@ function reserved({ nowMs, trashMs, reusesCodes }: LinkComparison, placeOf: Plac
     // The link's revisions belong to another shard's sequence, and its clicks are not restored.
     const renumbered = { ...later.link, createRevision: revision, revision, resetRevision: undefined };
     const link = withBlock({ ...renumbered, importedVisits: importedVisits + later.visits }, isHeld, blockCause);
-    const value = encodeHistory([{ timeMs: nowMs, revision, action: 'deleted', actor: undefined, link }]);
+    // Only a link that the restore itself deletes has no actor, which lets a ShortLink resource bring it back.
+    const actor = later.row.kind === 'live' ? undefined : versionsOf(later.row, later.history?.value, 0)[0]?.actor;
+    const value = encodeHistory([{ timeMs: nowMs, revision, action: 'deleted', actor, link }]);
     return [tombstone, changedRecord(history, { value, expiresAtMs: nowMs + trashMs }, revision)];
   };
   return { listed: [{ kind: 'codes', item: placeOf('link').id }], rows };
