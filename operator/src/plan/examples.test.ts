@@ -8,6 +8,7 @@ describe('a plan', () => {
     expect(plan(observe(3))).toEqual({
       steps: [],
       fallbacks: [],
+      routines: [{ kind: 'syncDomains', domains: [] }],
       progress: undefined,
       unfinished: [],
       waitingFor: undefined,

@@ -214,7 +214,7 @@ export const linkOperations: readonly LinkOperation[] = [
   grpc(links.mutate, 'write', ({ code }) => ({ mutation: { case: 'delete' as const, value: { code } } })),
   grpc(change, 'write', ({ code }) => ({ parts: [{ part: { case: 'updateLink' as const, value: { code, url } } }] })),
   grpc(LinkAdminService.method.purgeLink, 'admin', ({ code }) => ({ code })),
-  grpc(LinkAdminService.method.recoverLink, 'admin', ({ code, creatorId }) => ({ code, creatorId })),
+  grpc(LinkAdminService.method.recoverLink, 'admin', ({ code, creatorId }) => ({ code: `${code}-gone`, creatorId })),
   grpc(WatchService.method.watch, 'read', ({ creatorId }) => ({
     watchId: 1n,
     request: { case: 'add' as const, value: { creators: [creatorId] } },

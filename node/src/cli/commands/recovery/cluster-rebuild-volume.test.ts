@@ -123,7 +123,10 @@ it('a cluster that made backups is restored without backup.url only on request',
   const unset = argvOf([`--from=file://${directory}/source-objects`, '--replace', '--dry-run']).filter(
     (word) => !word.startsWith('--backup.url'),
   );
-  expect(await runCli(unset)).toMatchObject({ exitCode: 1, err: expect.stringContaining('set --backup.url to ""') });
+  expect(await runCli(unset)).toMatchObject({
+    exitCode: 1,
+    err: expect.stringContaining('an empty value for --backup.url'),
+  });
   expect(await runCli([...unset, '--backup.url='])).toMatchObject({ exitCode: 0 });
   const pod = { KUBERNETES_SERVICE_HOST: 'kubernetes' };
   expect(await runCli(unset, pod)).toMatchObject({ exitCode: 1, err: expect.stringContaining('spec.backup.url') });

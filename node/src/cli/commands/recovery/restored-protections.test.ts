@@ -92,7 +92,7 @@ it('a restore from the object store stops until the user says where the backups 
   for (const flags of [['--dry-run'], []])
     expect(await restore('--take-over', ...flags)).toMatchObject({
       exitCode: 1,
-      err: expect.stringContaining('--set backup.url='),
+      err: expect.stringContaining('an empty value for --set backup.url'),
     });
   expect(await restore('--take-over', '--dry-run', '--set', 'backup.url=')).toMatchObject({ exitCode: 0 });
   const { url } = await restore('--dry-run');

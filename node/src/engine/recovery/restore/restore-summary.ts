@@ -63,8 +63,8 @@ export async function assertBackupChoice(
   const rows = rowsOfState(context, stored.shards, { copyTo: undefined, damaged });
   if (named === undefined && (await unlessUnreadable(async () => madeBackups(rows, clusterId))) !== true) return;
   throw new RestoreError(
-    `cluster ${clusterId} made backups, but its options are not stored; to continue them, set ${flag} and the ` +
-      `other backup options; to end them, set ${flag} to ""`,
+    `cluster ${clusterId} made backups, but its options are not stored; continue them with ${flag} and the ` +
+      `other backup options, or end them with an empty value for ${flag}`,
   );
 }
 

@@ -551,7 +551,10 @@ it('only a later link that no person had deleted can be recovered for its ShortL
   await old.create('deleted');
   await old.run(old.links.delete('deleted', { ...timeout, actor: { name: 'ann' } }));
   await old.settle();
-  const { links, run } = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  const { links, run } = await restore(old, old.backups, old.cluster.chunks.bucket, {
+    backup: 'first',
+    takeOver: true,
+  });
   const options = { ...timeout, ifCreator: creatorId };
   expect(await run(links.recover('live', options))).toMatchObject({ url });
   await expect(run(links.recover('deleted', options))).rejects.toMatchObject({ kind: 'notFound' });

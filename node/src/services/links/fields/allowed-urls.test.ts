@@ -89,13 +89,13 @@ describe.skipIf(!existsSync(file))('Web Platform Tests (skipped if urls/wpt-urlt
     }
   });
 
-  test('rejects a parsable HTTP URL only if it contains control characters or credentials', () => {
+  test('rejects a parsable HTTP URL only if it contains control characters, credentials or an impossible host', () => {
     const readable = absolute.filter((entry) => /^https?:/.test(entry.href ?? ''));
     const reasons = readable
       .map((entry) => parseDestination(entry.input, policy))
-      .flatMap((result) => (result.ok ? [] : [result.reason.split(',')[0]]));
+      .flatMap((result) => (result.ok ? [] : [result.reason.replace(/(?<=^has the host) .*|,.*/, '')]));
     expect(new Set(reasons)).toEqual(
-      new Set(['must not contain a control character', 'must not contain a user name or password']),
+      new Set(['must not contain a control character', 'must not contain a user name or password', 'has the host']),
     );
   });
 });

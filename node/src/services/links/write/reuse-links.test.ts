@@ -204,7 +204,7 @@ describe('an import with reuse', () => {
       { status: 'exists', code },
       { status: 'created', code: 'own' },
     ]);
-    expect(await run([{ url, tags: ['new'] }])).toEqual([{ status: 'conflict', code }]);
+    expect(await run([{ url, tags: ['new'] }])).toEqual([{ status: 'created', code: expect.not.stringMatching(code) }]);
   });
 
   test('finds the links of an import without reuse', async () => {
