@@ -189,4 +189,21 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       },
     ],
   },
+  {
+    step: 'a ban stops the links that match it',
+    histories: [
+      {
+        pattern: /^unblockLink: .*status: (?:"\w+" → "blocked"|\d+ → (?:404|410))$/,
+        after: /banHost|banPerson/,
+        diverges: true,
+        example: 'createLink; banHost; unblockLink',
+      },
+      {
+        pattern: /^merge: .*status: (?:"\w+" → "blocked"|\d+ → (?:404|410))$/,
+        after: /banPerson/,
+        diverges: true,
+        example: 'invite; singleSignOn verified=unknown; createLink as=ann-session+; banPerson; merge',
+      },
+    ],
+  },
 ];

@@ -128,12 +128,14 @@ export interface Methods {
   }, options?: CallOptions) => Promise<LinkBlockState>;
   /** List bans. */
   readonly listBans: (input?: Record<string, never>, options?: CallOptions) => Promise<BanList>;
-  /** Ban a destination host or an owner. Within about a second, every node rejects matching writes. Existing links redirect until they are blocked. A domain’s `rootUrl` and `notFoundUrl` are ignored while their host is banned. */
+  /** Ban a destination host or an owner. Within about a second, every node rejects matching writes and, from feature level 13, stops redirecting the links that match. `links:blockMatching` then blocks them. A domain’s `rootUrl` and `notFoundUrl` are ignored while their host is banned. */
   readonly putBan: (input: {
     /** What is banned: a destination host, or the owner of links. */
     readonly kind: "host" | "owner";
     /** A host, a pattern such as `*.example.com`, or the name of an owner. A person’s address or ID stands for all of their creator IDs. */
     readonly value: string;
+    /** Only reject writes, and let existing links redirect. This also changes an existing ban. */
+    readonly keepLinks?: boolean | undefined;
   }, options?: CallOptions) => Promise<Ban>;
   /** Lift a ban. */
   readonly deleteBan: (input: {
@@ -1408,6 +1410,8 @@ export interface Ban {
   readonly kind: "host" | "owner";
   /** A host, a pattern such as `*.example.com`, or the name of an owner. A person’s address or ID stands for all of their creator IDs. */
   readonly value: string;
+  /** True if the links that match do not redirect, even if they are not blocked. */
+  readonly stopsLinks?: boolean;
   /** The person’s other creator IDs. Like the next fields, only in the response to a ban. */
   readonly alsoBanned?: ReadonlyArray<string>;
   /** What still has the access that this request withdrew. Absent if there is none. */
@@ -2320,7 +2324,7 @@ export interface ExportedLink {
   readonly passwordHash?: string;
   /** The visits that already count towards maxVisits. */
   readonly usedVisits?: number;
-  /** True if an administrator has blocked the link, which also disables it. */
+  /** True if the link is blocked, or a ban stops it. */
   readonly blocked?: boolean;
   /** Present if the link was removed. Its import reserves the code, and an update also removes the link here. */
   readonly removalReason?: "deleted" | "expired";
@@ -2400,6 +2404,8 @@ export interface FoundLink {
   readonly disabled: boolean;
   /** True if an administrator has blocked the link, which also disables it. */
   readonly blocked?: boolean;
+  /** True if a ban of its owner or of a destination stops the link, whether or not it is also blocked. */
+  readonly banned?: boolean;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;
   /** A display name for the link. */
@@ -2816,6 +2822,8 @@ export interface Link {
   readonly disabled: boolean;
   /** True if an administrator has blocked the link, which also disables it. */
   readonly blocked?: boolean;
+  /** True if a ban of its owner or of a destination stops the link, whether or not it is also blocked. */
+  readonly banned?: boolean;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;
   /** A display name for the link. */
@@ -4231,6 +4239,8 @@ export interface TrashedLink {
   readonly disabled: boolean;
   /** True if an administrator has blocked the link, which also disables it. */
   readonly blocked?: boolean;
+  /** True if a ban of its owner or of a destination stops the link, whether or not it is also blocked. */
+  readonly banned?: boolean;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;
   /** A display name for the link. */

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Bans a host or an owner, and blocks or unblocks the matching links. An interrupted run can simply be repeated.
 import type { Ban, MatchingLink, MatchingLinks, Methods } from './api.gen.ts';
+import { responseErrorOf } from './errors.ts';
 import { examplesMax } from './link-examples.ts';
 
 export interface BlockAll extends Omit<MatchingLinks, 'cursor'> {
   /** The response to the first request, if the caller has already sent it. */
   readonly firstPage?: Awaited<ReturnType<Methods['blockMatchingLinks']>> | undefined;
   readonly onProgress?: (count: number) => void;
+  /** No further request starts after this time. */
+  readonly stopAfterMs?: number;
   readonly signal?: AbortSignal;
 }
 
@@ -20,17 +23,23 @@ export interface BlockResult {
   readonly domains: readonly string[];
   /** Names the aliases of the blocked links. */
   readonly warnings: readonly string[];
+  /** False if the scan ended at `stopAfterMs`. */
+  readonly isComplete: boolean;
 }
+
+/** The preview of a ban delays the ban, so it does not read all links of a large cluster. */
+export const banPreviewMs = 5000;
 
 /** Twice the default interval of the heartbeats with which nodes learn of a ban. */
 const spreadMs = 2000;
 
 export async function blockLinks(
   api: Methods,
-  { firstPage, onProgress, signal, ...scan }: BlockAll,
+  { firstPage, onProgress, stopAfterMs = Infinity, signal, ...scan }: BlockAll,
 ): Promise<BlockResult> {
   const all = { codes: [] as string[], examples: [] as MatchingLink[], unconfirmed: [] as MatchingLink[], kept: 0 };
   const warnings: string[] = [];
+  const endMs = Date.now() + stopAfterMs;
   let cursor: string | undefined;
   for (;;) {
     const page =
@@ -44,8 +53,10 @@ export async function blockLinks(
     warnings.push(...(page.warnings ?? []));
     onProgress?.(all.codes.length);
     cursor = page.nextCursor;
-    if (cursor === undefined)
-      return { ...all, value: page.value ?? scan.value, domains: page.domains ?? [], warnings: [...new Set(warnings)] };
+    const isComplete = cursor === undefined;
+    if (!isComplete && Date.now() < endMs) continue;
+    const { value = scan.value, domains = [] } = page;
+    return { ...all, value, domains, warnings: [...new Set(warnings)], isComplete };
   }
 }
 
@@ -55,8 +66,12 @@ export function namesPage({ kind, value }: Ban): boolean {
 }
 
 /** Adds a ban, and waits until the nodes know it, so that a scan misses no link that is being created. */
-export async function addBan(api: Methods, ban: Ban): Promise<Ban> {
-  const stored = await api.putBan(ban);
+export async function addBan(api: Pick<Methods, 'putBan'>, { kind, value }: Ban, keepLinks = false): Promise<Ban> {
+  const stored = await api.putBan({ kind, value, ...(keepLinks && { keepLinks }) }).catch(async (error: unknown) => {
+    // A node of release 0.11 rejects the parameter. While it is a member, every ban keeps its links.
+    if (responseErrorOf(error)?.field === 'keepLinks') return api.putBan({ kind, value });
+    throw error;
+  });
   await new Promise((resolve) => void setTimeout(resolve, spreadMs));
   return stored;
 }

@@ -46,3 +46,37 @@ it(
     for (const code of ['pay/now', '']) await expect.poll(async () => visit(code), { timeout: 30_000 }).toBe(302);
   },
 );
+
+it('a ban stops cached and expired links on every node without a scan', { timeout: 300_000 }, async () => {
+  await using cluster = await TestCluster.start({ nodes: 3, shards: 2 });
+  const send = async (method: string, path: string, body?: object): Promise<void> => {
+    const headers = { 'content-type': 'application/json' };
+    const request = { method, headers, ...(body && { body: JSON.stringify(body) }) };
+    expect((await fetch(`${cluster.node(1).api}/api/v1/${path}`, request)).ok).toBe(true);
+  };
+  const visits = async (code: string): Promise<readonly number[]> =>
+    Promise.all(
+      cluster.nodes.map(async (node) => (await fetch(`${node.redirect}/${code}`, { redirect: 'manual' })).status),
+    );
+  const expectVisits = async (code: string, status: number): Promise<void> =>
+    expect.poll(async () => visits(code), { timeout: 30_000 }).toEqual([status, status, status]);
+  await send('POST', 'links', { code: 'live', url, creatorId: 'eve' });
+  await send('POST', 'links', {
+    code: 'over',
+    url,
+    creatorId: 'eve',
+    expiredUrl: url,
+    maxVisits: 1000,
+    confirmVisit: true,
+  });
+  await expectVisits('over', 200);
+  await send('PATCH', 'links/over', { expiresAt: new Date(Date.now() + 5000).toISOString() });
+  await expectVisits('over', 302);
+  await expectVisits('live', 302);
+
+  await send('PUT', 'bans/owner/eve');
+  await expectVisits('live', 404);
+  await expectVisits('over', 410);
+  await send('DELETE', 'bans/owner/eve');
+  for (const code of ['live', 'over']) await expectVisits(code, 302);
+});

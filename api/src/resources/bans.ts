@@ -18,6 +18,10 @@ const fields = {
 const ban = z
   .object({
     ...fields,
+    stopsLinks: z
+      .boolean()
+      .optional()
+      .describe('True if the links that match do not redirect, even if they are not blocked.'),
     alsoBanned: z
       .array(z.string())
       .optional()
@@ -54,7 +58,14 @@ export const banOperations = {
     method: 'PUT',
     summary: 'Ban a destination host or an owner',
     description:
-      'Within about a second, every node rejects matching writes. Existing links redirect until they are blocked. A domain’s `rootUrl` and `notFoundUrl` are ignored while their host is banned.',
+      'Within about a second, every node rejects matching writes and, from feature level 13, stops redirecting the links that match. `links:blockMatching` then blocks them. A domain’s `rootUrl` and `notFoundUrl` are ignored while their host is banned.',
+    parameters: {
+      ...fields,
+      keepLinks: z
+        .boolean()
+        .optional()
+        .describe('Only reject writes, and let existing links redirect. This also changes an existing ban.'),
+    },
     response: { status: 200, description: 'The ban, with its host in canonical form.', schema: ban },
     errors: ['conflict', 'preconditionFailed'],
   }),
@@ -62,7 +73,10 @@ export const banOperations = {
     ...byValue,
     method: 'DELETE',
     summary: 'Lift a ban',
-    response: { status: 204, description: 'The ban was lifted. Blocked links stay blocked.' },
+    response: {
+      status: 204,
+      description: 'The ban was lifted. Blocked links stay blocked, and the others redirect again.',
+    },
     errors: ['notFound'],
   }),
   blockMatchingLinks: operation({

@@ -152,7 +152,7 @@ export const exportedLink = z
     updatedAt: timestamp.optional(),
     clicks: natural.optional(),
     ...exportedState,
-    blocked: link.shape.blocked,
+    blocked: link.shape.blocked.describe('True if the link is blocked, or a ban stops it.'),
     removalReason,
     removedAt: timestamp.optional(),
     history: history(

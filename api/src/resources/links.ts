@@ -45,6 +45,10 @@ export const link = z
     expiresAt: timestamp.nullable(),
     disabled: z.boolean(),
     blocked: z.boolean().optional().describe('True if an administrator has blocked the link, which also disables it.'),
+    banned: z
+      .boolean()
+      .optional()
+      .describe('True if a ban of its owner or of a destination stops the link, whether or not it is also blocked.'),
     revision: revision.min(1),
     ...attributeFields,
     ...optionFields,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { BlockAll } from '@shortlink/client/block-links.ts';
-import { addBan, blockLinks, namesPage } from '@shortlink/client/block-links.ts';
+import { addBan, banPreviewMs, blockLinks, namesPage } from '@shortlink/client/block-links.ts';
 import { findBanScope } from '@shortlink/client/owners.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -80,10 +80,13 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
   const name = ban.kind === 'host' ? ban.value : nameOf(related?.value ?? ban.value);
   const { spellings = [], uncovered = [] } = related ?? {};
   const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${[name, ...spellings].join(' and ')}`;
-  const preview = usePreview(async (signal) => blockLinks(api, { ...ban, dryRun: true, firstPage, signal }));
+  const preview = usePreview(async (signal) =>
+    blockLinks(api, { ...ban, dryRun: true, firstPage, stopAfterMs: banPreviewMs, signal }),
+  );
   const count = preview.data?.codes.length ?? 0;
+  const links = `${preview.data?.isComplete === false ? 'at least ' : ''}${plural(count, 'link')}`;
   const run = async (): Promise<void> => {
-    const remaining = ((await addBan(api, ban)).remainingAccess ?? []).map(({ message }) => message);
+    const remaining = ((await addBan(api, ban, !blocks)).remainingAccess ?? []).map(({ message }) => message);
     const { codes = [], warnings = [] } = blocks ? await blockLinks(api, { ...ban, onProgress: setDone }) : {};
     const added = `Added the ban${codes.length > 0 ? `, and blocked ${plural(codes.length, 'link')}` : ''}`;
     const text =
@@ -91,7 +94,7 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
       (warnings.length > shownWarningsMax ? '; and more' : '');
     showToast(remaining.length === 0 ? { text } : { text: `${text}, but ${remaining.join('; ')}`, isError: true });
   };
-  const label = blocks && count > 0 ? `Ban and block ${plural(count, 'link')}` : 'Ban';
+  const label = blocks && count > 0 ? `Ban and block ${links}` : 'Ban';
   const action = { label, isDangerous: true, isDisabled: blocks && preview.data === undefined, run };
   return (
     <Dialog title={`Ban ${name}?`} action={action} onClose={onClose}>
@@ -107,12 +110,12 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
         </Notice>
       ))}
       <Previewed preview={preview}>
-        {({ examples, domains }) => (
+        {({ examples, domains, isComplete }) => (
           <>
             <p>
-              {count === 0
+              {count === 0 && isComplete
                 ? `Rejects new links ${scope}. No existing link is affected.`
-                : `${blocks ? 'Blocks' : 'Keeps'} ${plural(count, 'link')} ${scope}, and rejects new ones.`}
+                : `${blocks ? 'Blocks' : 'Keeps'} ${count === 0 ? 'all links' : links} ${scope}, and rejects new ones.`}
             </p>
             <LinkExamples links={examples} count={count} />
             {domains.length > 0 && (

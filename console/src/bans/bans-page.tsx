@@ -51,6 +51,7 @@ export function BansPage(): VNode {
                 columns={{
                   Banned: (ban) => <strong class="breakable">{nameOf(ban)}</strong>,
                   Kind: ({ kind }) => (kind === 'host' ? 'Destination host' : 'Owner'),
+                  'Matching links': ({ stopsLinks }) => (stopsLinks ? 'Stopped' : 'Redirect unless blocked'),
                   ...(canAdminister() && { Actions: (ban: Api.Ban) => actions(ban, bans) }),
                 }}
               />

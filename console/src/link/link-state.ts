@@ -76,6 +76,12 @@ function obstacleOf(link: Api.Link, isOrphan: boolean): Obstacle | undefined {
       label: 'Blocked',
       explanation: 'An administrator has blocked this link. It does not redirect and cannot be changed.',
     };
+  if (link.banned)
+    return {
+      label: 'Blocked',
+      explanation:
+        'This link does not redirect, because an administrator has banned its owner or one of its destinations.',
+    };
   if (isOrphan)
     return {
       label: 'Domain removed',
@@ -93,6 +99,6 @@ function obstacleOf(link: Api.Link, isOrphan: boolean): Obstacle | undefined {
   return { label: 'Used up', explanation };
 }
 
-function fallbackOf({ expiredUrl, disabled }: Api.Link): string {
-  return expiredUrl === undefined || disabled ? '' : ', and sends visitors to its fallback URL';
+function fallbackOf({ expiredUrl, disabled, banned }: Api.Link): string {
+  return expiredUrl === undefined || disabled || banned ? '' : ', and sends visitors to its fallback URL';
 }

@@ -80,7 +80,7 @@ export function QrSelectionDialog({ links, onClose }: SelectionProps): VNode {
 
 /** Says which link the code opens, and until when. A printed code cannot be corrected. */
 function Subject({ link }: { readonly link: Api.Link }): VNode {
-  const { code, url, expiresAt, disabled, blocked } = link;
+  const { code, url, expiresAt, disabled, blocked = link.banned } = link;
   return (
     <div class="qr-subject">
       <div class="grow">

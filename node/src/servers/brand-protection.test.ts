@@ -58,7 +58,7 @@ describe('a banned host', () => {
     await expectEveryCreateRejected({ url: bad }, adminToken, 'an administrator has banned');
     expect((await send('PATCH', 'links/old', { expiredUrl: bad })).status).toBe(422);
     expect((await send('PUT', 'domains/default', { rootUrl: bad })).status).toBe(422);
-    expect((await send('GET', 'bans')).body).toEqual({ bans: [ban] });
+    expect((await send('GET', 'bans')).body).toEqual({ bans: [{ ...ban, stopsLinks: true }] });
     expect((await send('GET', 'destination-policy')).body).toMatchObject({ blocked: [ban.value] });
     expect((await send('DELETE', 'bans/host/*.bad.example')).status).toBe(204);
     expect((await send('DELETE', 'bans/host/*.bad.example')).status).toBe(404);

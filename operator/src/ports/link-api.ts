@@ -31,6 +31,8 @@ export interface StoredLink extends LinkFields {
   readonly revision: bigint;
   /** An administrator has blocked the link, so every change is rejected. */
   readonly blocked: boolean;
+  /** A ban stops the link. Unless it is also blocked, it can still be changed. */
+  readonly banned: boolean;
   /** The link was created to be disabled. It does not redirect, and the next update completes its creation. */
   readonly isPending: boolean;
   /** The link has expired, but can still be changed and deleted. Only `get` reports this. */

@@ -25,6 +25,8 @@ export async function checkLinks(world: World, intent: Intent): Promise<void> {
     if (link.wasActive && !isActive)
       world.require(intent.stopped.has(link) || isNamed(intent, link), `${link.code} has stopped without notice`);
     link.wasActive = isActive;
+    const isBanned = [...world.bans.values()].some(({ stops }) => stops?.(link));
+    world.require(!isBanned || !links.isOpen(link, world.nowMs), `${link.code} has escaped a ban`);
   }
   await printShownUrls(world);
   const servedHosts = new Set<string>();
@@ -87,7 +89,10 @@ function gainHost({ links }: World, intent: Intent, host: string): void {
 /** Returns nothing for a deleted link. The fields of an expired one are in its last version. */
 function fieldsOf({ history, ...row }: Api.ExportedLink): readonly Fields[] {
   const { url, creatorId = '', ...fields } = row.removalReason === 'expired' ? { ...history?.[0], ...row } : row;
-  return url === undefined ? [] : [{ ...fields, url, creatorId }];
+  if (url === undefined) return [];
+  // A block also disables its link.
+  const isOnlyBanned = fields.blocked === true && fields.disabled !== true;
+  return [{ ...fields, url, creatorId, ...(isOnlyBanned && { blocked: false, banned: true }) }];
 }
 
 async function readLinks(world: World, intent: Intent): Promise<void> {

@@ -9,7 +9,8 @@ export const aliasPrefix = 'alias-of:';
 /** Every link has this tag, so that a report can cover it. */
 export const tag = 'print';
 
-export type Fields = Api.ExportedLink & { readonly url: string; readonly creatorId: string };
+/** `banned` replaces `blocked` if only a ban stops the link. */
+export type Fields = Api.ExportedLink & { readonly url: string; readonly creatorId: string; readonly banned?: true };
 
 export interface Link {
   readonly code: string;
@@ -105,9 +106,9 @@ export class Links {
 
   /** Like `isActive`, but ignores the target of an alias. */
   isOpen(link: Link, nowMs: number): boolean {
-    const { disabled, blocked, validFrom } = link.fields;
+    const { disabled, blocked, banned, validFrom } = link.fields;
     if (!this.domainNames.includes(domainOf(link.code))) return false;
-    return isLive(link, nowMs) && !disabled && !blocked && !(validFrom && Date.parse(validFrom) > nowMs);
+    return isLive(link, nowMs) && !disabled && !blocked && !banned && !(validFrom && Date.parse(validFrom) > nowMs);
   }
 
   printedOn(host: string): readonly (readonly [string, PrintedUrl])[] {

@@ -7,15 +7,20 @@ import { People } from './people.ts';
 import type { Credential, Entry, Human } from './people.ts';
 
 /** A cluster, and everything that its users know about it. */
+export interface Ban {
+  readonly kind: 'host' | 'owner';
+  readonly value: string;
+  readonly human?: Human;
+  /** Selects the links that must not redirect while the ban exists, even if they are not blocked. */
+  readonly stops?: ((link: Link) => boolean) | undefined;
+}
+
 export class World {
   readonly connection: Connection;
   readonly people = new People();
   readonly links = new Links();
   /** The bans that steps have added, by the name of a host or an entry. */
-  readonly bans = new Map<
-    string,
-    { readonly kind: 'host' | 'owner'; readonly value: string; readonly human?: Human }
-  >();
+  readonly bans = new Map<string, Ban>();
   /** The guarantees that the cluster has broken. */
   readonly violations: string[] = [];
   settings = firstSettings;

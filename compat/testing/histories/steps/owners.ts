@@ -106,6 +106,10 @@ async function merge(turn: Turn): Promise<void> {
   for (const one of people.actingAs(survivor)) Object.assign(one, { permissions, isBanned });
   turn.intent.recipient = survivor;
   for (const link of links.all) if (people.owners.get(link.fields.creatorId) === human) turn.intent.moved.add(link);
+  // A ban of either person covers the links of both, and so stops their aliases.
+  if ([...turn.world.bans.values()].some((ban) => ban.human === human))
+    for (const link of links.all)
+      if ([link, links.targetOf(link)].some((one) => one && turn.intent.moved.has(one))) turn.intent.stopped.add(link);
   for (const link of links.all) {
     const moves = isLive(link, nowMs) && !link.fields.blocked && !links.hasRival(link, turn.intent.moved);
     if (link.entry === source) link.entry = moves ? survivor : undefined;

@@ -228,7 +228,12 @@ export interface Ban {
   readonly kind: 'host' | 'owner';
   /** A host pattern in canonical form, or a creator ID. */
   readonly value: string;
+  /** True if the links that match do not redirect, even if they are not blocked. Stored from `stoppingBanLevel`. */
+  readonly stopsLinks?: boolean | undefined;
 }
+
+/** From this feature level, a ban can have `stopsLinks`, and nodes send each other the read `linkRedirect`. */
+export const stoppingBanLevel = 13;
 
 export interface Domain {
   /** A host name, or `defaultDomain`. */

@@ -10,6 +10,7 @@ import {
   reshardingLevel,
   signedTokenLevel,
 } from '../stored-levels.ts';
+import { stoppingBanLevel } from './cluster-map.ts';
 import type { MetaCommand } from './meta-commands.ts';
 
 /** Returns the lowest feature level at which applying the command can have an effect. */
@@ -32,7 +33,7 @@ export function levelOfCommand(command: MetaCommand): number {
     case 'setRegions':
       return regionLevel;
     case 'setBan':
-      return banLevel;
+      return command.ban.stopsLinks === undefined ? banLevel : stoppingBanLevel;
     case 'recordTime':
     case 'confirmClock':
     case 'correctClock':

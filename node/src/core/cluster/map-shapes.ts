@@ -110,7 +110,7 @@ const isRetiredHost = hasFields<RetiredHost>({
   domain: isText,
   role: isOptional(isOneOf('primary', 'former')),
 });
-const isBan = hasFields<Ban>({ kind: isOneOf('host', 'owner'), value: isText });
+const isBan = hasFields<Ban>({ kind: isOneOf('host', 'owner'), value: isText, stopsLinks: isOptional(isFlag) });
 const isClock = hasFields<ClusterClock>({
   recordedMs: isCount,
   eventsAgeFromMs: isOptional(isCount),

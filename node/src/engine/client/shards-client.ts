@@ -7,6 +7,7 @@ import type { ErrorKind } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { isReplaced } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
+import { visitReadOf } from '../../core/links/reads/link-reads.ts';
 import { resolutionOf } from '../../core/links/reads/resolution.ts';
 import type { LinkResolution } from '../../core/links/reads/resolution.ts';
 import { encodeCommand } from '../../core/statemachine/command-codec.ts';
@@ -261,7 +262,7 @@ export class ShardsClient implements Shards {
         return check.isChanging(code) ? this.#whenReleased(check, code, resolution, deadlineMs) : resolution;
       });
     }
-    const operations = codes.map((code) => ({ type: 'linkVisit', code }) as const);
+    const operations = codes.map((code) => visitReadOf(this.#map, code));
     const forwarded =
       local === undefined ? await this.#readElsewhere(shard, operations, { consistency, deadlineMs }) : [];
     const isResolved = forwarded.length > 0 && forwarded.every(({ kind }) => kind !== 'moved');
@@ -269,7 +270,7 @@ export class ShardsClient implements Shards {
   }
 
   async #resolveUncached(shard: ShardId, codes: readonly string[], options: ReadOptions): Promise<LinkResolution[]> {
-    const operations = codes.map((code) => ({ type: 'linkVisit', code }) as const);
+    const operations = codes.map((code) => visitReadOf(this.#map, code));
     return (await this.read(shard, operations, options)).map(resolutionOf);
   }
 

@@ -108,6 +108,7 @@ export function linkMessage(link: Link, shortUrls?: ShortUrls): LinkMessage {
     disabled: link.disabled,
     revision: BigInt(link.revision),
     shortUrl: shortUrls?.of(link.code) ?? '',
+    banned: shortUrls?.isBanned(link) === true,
   });
   return Object.assign(message, publicAttributesOf(link), optionFieldsOf(link));
 }

@@ -29,7 +29,9 @@ const requestId = fc.oneof(
   fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
   fc.constantFrom(0n, 127n, 128n, 2n ** 53n - 1n, 2n ** 53n, 2n ** 64n - 1n),
 );
-const shortUrls = fc.constantFrom('', 'https://s.example/').map((base) => new ShortUrls(base, () => undefined));
+const shortUrls = fc
+  .tuple(fc.constantFrom('', 'https://s.example/'), fc.boolean())
+  .map(([base, isBanned]) => Object.assign(new ShortUrls(base, () => undefined), { isBanned: () => isBanned }));
 
 test('encodeLinkResponse matches the output of the generic encoder for create and get responses', () => {
   fc.assert(

@@ -17,6 +17,8 @@ const maxVarintBytes = 10;
 /** Its tag has a second byte. */
 const shortUrlField = 42;
 
+const bannedField = toBinary(LinkSchema, create(LinkSchema, { banned: true }));
+
 /**
  * Encodes a stream response with one link: `{ request_id, create | get: { link } }`. MutateResponse and ReadResponse
  * use the same field numbers for these fields, so one encoder serves both.
@@ -44,7 +46,9 @@ function encodeWithLink(requestId: bigint, field: number, link: Link, shortUrls:
   const attributes = attributeFields(link);
   const shortUrl = shortUrls.of(link.code);
   const shortUrlBytes = shortUrl === undefined ? 0 : Buffer.byteLength(shortUrl);
+  const isBanned = shortUrls.isBanned(link);
   const linkSize =
+    (isBanned ? bannedField.length : 0) +
     (shortUrl === undefined ? 0 : 1 + nestedSize(shortUrlBytes)) +
     (attributes?.length ?? 0) +
     textSize(codeBytes) +
@@ -70,6 +74,7 @@ function encodeWithLink(requestId: bigint, field: number, link: Link, shortUrls:
   if (link.revision !== 0) writer.varint(8, link.revision);
   if (attributes !== undefined) writer.raw(attributes);
   if (shortUrl !== undefined) writer.text(shortUrlField, shortUrl, shortUrlBytes);
+  if (isBanned) writer.raw(bannedField);
   return writer.finish();
 }
 

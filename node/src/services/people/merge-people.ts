@@ -73,7 +73,7 @@ export async function mergePeople(
   };
   if (dryRun) return { ...summary, user: result, movedLinks: 0, skippedLinks: 0 };
   // A ban must apply before the source's credentials act under another creator ID.
-  if (holdings.isBanned) await services.bans.add({ kind: 'owner', value: creatorIdOf(target) }, options);
+  if (holdings.isBanned) await services.bans.extendToOwner(holdings.creatorIds, creatorIdOf(target), options);
   if (source !== undefined) await joinUsers(services, target, source, options);
   const user = await services.users.modify(target.id, options, (current = userNotFound(target.id)) => ({
     ...current,

@@ -11,6 +11,7 @@ import { applyMetaCommand } from '../../core/cluster/apply-meta.ts';
 import type { ClusterMap, ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { emptyMetaState } from '../../core/cluster/meta-state.ts';
 import { annotateCommands } from '../../core/links/annotate-commands.ts';
+import { visitReadOf } from '../../core/links/reads/link-reads.ts';
 import { resolutionOf } from '../../core/links/reads/resolution.ts';
 import type { LinkResolution } from '../../core/links/reads/resolution.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
@@ -220,7 +221,7 @@ export class FakeShards implements Shards {
     codes: readonly string[],
     options: ReadOptions,
   ): Promise<readonly (LinkResolution | DeferredResolution)[]> {
-    const operations = codes.map((code) => ({ type: 'linkVisit', code }) as const);
+    const operations = codes.map((code) => visitReadOf(this.map(), code));
     return (await this.read(shard, operations, options)).map(resolutionOf);
   }
 
@@ -285,7 +286,7 @@ export function fakeDependencies(shards: FakeShards): ServiceDependencies {
 }
 
 function rowOf(operation: ReadOp): string {
-  return operation.type === 'link' || operation.type === 'linkVisit'
+  return operation.type === 'link' || operation.type === 'linkVisit' || operation.type === 'linkRedirect'
     ? operation.code
     : operation.type === 'kvGet'
       ? new TextDecoder().decode(operation.key)

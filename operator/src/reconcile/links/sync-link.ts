@@ -51,6 +51,9 @@ export async function syncLink(sync: Sync, signal: AbortSignal): Promise<LinkOut
     if (names.length > 0 || link.isPending) await links.update(link, changes, signal);
     if (names.length > 0 && (!isNew || link.isExpired)) sync.onChanged(names);
     if (link.isExpired) return codeGone(sync, 'the link has expired');
+    // A change may have corrected the link. Otherwise, the next reconciliation reports the ban.
+    if (link.banned && names.length === 0)
+      return { reason: 'Blocked', message: 'an administrator has banned its owner or a destination', code, shortUrl };
     return { reason: 'Synced', message: `the link is ${fields.disabled ? 'disabled' : 'up to date'}`, code, shortUrl };
   } catch (error) {
     if (!(error instanceof LinkRejectedError) || isRace(error)) throw error;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Methods } from '@shortlink/client/api.gen.ts';
+import { addBan, banPreviewMs } from '@shortlink/client/block-links.ts';
 import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
+import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { adminToken, startApi } from '../../../servers/testing/api-fixture.ts';
 import type { ApiFixture } from '../../../servers/testing/api-fixture.ts';
@@ -109,6 +112,35 @@ test('lifting a ban lists the blocks without a cause, and reverts them once they
   expect(await run(`${lift} --include-unconfirmed`)).toMatchObject({
     exitCode: 0,
     out: expect.stringContaining('unblocked 1 link'),
+  });
+});
+
+test('a ban stops its links unless --keep-links is given, which a node of release 0.11 does not know', async () => {
+  await run('ban add host a.example');
+  await run('ban add host b.example --keep-links');
+  expect((await run('ban list')).out).toMatch(/a\.example .*(?:true|yes)\n.*b\.example .*(?:false|no)$/);
+  const ban = { kind: 'host', value: 'c.example' } as const;
+  const rejection = new ServiceError('invalid', 'unknown parameter', { field: 'keepLinks', reason: 'unknownField' });
+  const putBan = vi.fn<Methods['putBan']>().mockRejectedValueOnce(rejection).mockResolvedValue(ban);
+  await addBan({ putBan }, ban, true);
+  expect(putBan.mock.calls).toEqual([[{ ...ban, keepLinks: true }], [ban]]);
+});
+
+test('a preview that takes long ends early, and says that its count is incomplete', async () => {
+  await api.links.createBatch(
+    Array.from({ length: 201 }, () => ({ url })),
+    call,
+  );
+  let nowMs = Date.now();
+  const { blockMatching } = api.bans;
+  vi.spyOn(Date, 'now').mockImplementation(() => nowMs);
+  vi.spyOn(api.bans, 'blockMatching').mockImplementation(async (...request) => {
+    nowMs += banPreviewMs;
+    return blockMatching(...request);
+  });
+  expect(await run('ban add host example.org', 'y')).toMatchObject({
+    err: expect.stringContaining('blocks at least 200 links'),
+    out: expect.stringContaining('blocked 201 links'),
   });
 });
 

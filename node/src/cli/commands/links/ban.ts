@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Bans destination hosts and owners, and blocks their links (`shortlink ban …`).
 import type { Ban, BanScope, Methods } from '@shortlink/client/api.gen.ts';
-import { addBan, blockLinks, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
+import { addBan, banPreviewMs, blockLinks, domainsOfBan, namesPage } from '@shortlink/client/block-links.ts';
 import type { BlockAll, BlockResult } from '@shortlink/client/block-links.ts';
 import { findBanScope } from '@shortlink/client/owners.ts';
 import { command } from '@shortlink/common/cli/command.ts';
@@ -19,7 +19,7 @@ import { confirm, exampleLines, linkLine, showPreview } from '../../output/previ
 import { printResult } from '../../output/print-result.ts';
 import { printWarnings } from '../../output/print-warnings.ts';
 
-type Scanned = Omit<BlockResult, 'value' | 'domains'>;
+type Scanned = Omit<BlockResult, 'value' | 'domains' | 'isComplete'>;
 
 const unscanned: Scanned = { codes: [], examples: [], unconfirmed: [], kept: 0, warnings: [] };
 
@@ -38,12 +38,12 @@ export const banAdd = command({
   details: [
     'A URL stands for its whole host. example.com does not cover its subdomains; also ban *.example.com.',
     'A person’s email address or ID stands for all of their creator IDs. An address also covers its other spellings in API keys.',
-    'The command scans all links, and prints the codes that it blocks. If it is interrupted, repeat it.',
+    'From feature level 13, the links stop redirecting as soon as the ban is stored. The command then finds and blocks them, and prints their codes. If it is interrupted, repeat it.',
   ],
   args,
   flags: {
     'dry-run': { kind: 'bool', default: false, help: 'Only list the links that would be blocked.' },
-    'keep-links': { kind: 'bool', default: false, help: 'Reject writes, but do not block existing links.' },
+    'keep-links': { kind: 'bool', default: false, help: 'Reject writes, but let existing links redirect.' },
     yes: {
       kind: 'bool',
       default: false,
@@ -60,15 +60,17 @@ export const banAdd = command({
     if (namesPage(ban)) printWarnings(io, { warnings: [wholeHostWarning] });
     if (!dryRun && !flags['keep-links'] && !flags.yes) {
       await showPreview(io, async () => {
-        const { value, codes, examples } = await scan(client, io, { ...ban, dryRun: true });
+        const request = { ...ban, dryRun: true, stopAfterMs: banPreviewMs };
+        const { value, codes, examples, isComplete } = await scan(client, io, request);
+        const links = `${isComplete ? '' : 'at least '}${counted(codes.length, 'link')}`;
         return [
-          `This bans the ${namesOf(ban, [value, ...spellings])}, and blocks ${counted(codes.length, 'link')}.`,
+          `This bans the ${namesOf(ban, [value, ...spellings])}, and blocks ${links}.`,
           ...exampleLines(examples, codes.length),
         ];
       });
       if (namesPage(ban)) await confirm(io);
     }
-    const stored = dryRun ? undefined : await addBan(client, ban);
+    const stored = dryRun ? undefined : await addBan(client, ban, flags['keep-links']);
     const found = flags['keep-links'] ? undefined : await scan(client, io, { ...ban, dryRun });
     const value = (stored ?? found ?? scope ?? ban).value;
     const values = [value, ...(stored === undefined ? spellings : (stored.alsoBanned ?? []))];
@@ -101,8 +103,10 @@ export const banList = command({
       client,
       bans.map(({ value }) => value),
     );
-    const rows = bans.map(({ kind, value }) => cells(kind, value, nameOf(value) === value ? undefined : nameOf(value)));
-    printResult(io, flags.output, { bans }, () => renderTable(['kind', 'value', 'name'], rows));
+    const rows = bans.map(({ kind, value, stopsLinks = false }) =>
+      cells(kind, value, nameOf(value) === value ? undefined : nameOf(value), stopsLinks),
+    );
+    printResult(io, flags.output, { bans }, () => renderTable(['kind', 'value', 'name', 'stops links'], rows));
   },
 });
 

@@ -4,9 +4,12 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
+import { levelOf, stoppingBanLevel } from '../../cluster/cluster-map.ts';
+import type { ClusterMap } from '../../cluster/cluster-map.ts';
 import type { ReadSpec, ResultSpec } from '../../statemachine/reads/base/read-spec.ts';
 import type { ReadOpOf, ReadResultOf } from '../../statemachine/reads/base/reads.ts';
 import { getRow, getRows } from '../../statemachine/reads/base/tiers.ts';
+import type { Tiers } from '../../statemachine/reads/base/tiers.ts';
 import { linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
 import {
   readFlag,
@@ -40,6 +43,16 @@ export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
   },
 };
 
+export const linkRedirectRead: ReadSpec<ReadOpOf<'linkRedirect'>> = {
+  number: 77,
+  write: (writer, { code }) => void writer.text(code),
+  read: (reader) => ({ type: 'linkRedirect', code: reader.text() }),
+  revealedLink: ({ code }) => ({ code }),
+  routingKey: ({ code }) => linkSuffix(code),
+  execute: ({ code }, tiers, { state }) => visitResultOf(code, tiers, state.timeMs),
+};
+
+/** Like `linkRedirect`, but of an expired link's fields, it returns only the URL of an alias. */
 export const linkVisitRead: ReadSpec<ReadOpOf<'linkVisit'>> = {
   number: 73,
   write: (writer, { code }) => void writer.text(code),
@@ -47,15 +60,27 @@ export const linkVisitRead: ReadSpec<ReadOpOf<'linkVisit'>> = {
   revealedLink: ({ code }) => ({ code }),
   routingKey: ({ code }) => linkSuffix(code),
   execute({ code }, tiers, { state }) {
-    const value = getRow(tiers, namespaces.link, linkSuffix(code));
-    const result = linkResultOf(code, value, state.timeMs);
-    if (value === undefined || result.kind !== 'gone') return result;
-    const row = decodeLinkRow(code, value);
-    if (isBlocked(row)) return { ...result, isBlocked: true };
-    const url = linkIn(row)?.url;
-    return result.expiredUrl !== undefined && isAliasUrl(url) ? { ...result, aliasUrl: url } : result;
+    const result = visitResultOf(code, tiers, state.timeMs);
+    if (result.kind !== 'gone' || result.link === undefined) return result;
+    const { link, ...rest } = result;
+    return isAliasUrl(link.url) ? { ...rest, aliasUrl: link.url } : rest;
   },
 };
+
+/** Returns the read that resolves a visit, in a form that every node of the cluster can serve. */
+export function visitReadOf(map: ClusterMap | undefined, code: string): ReadOpOf<'linkRedirect' | 'linkVisit'> {
+  return { type: levelOf(map) >= stoppingBanLevel ? 'linkRedirect' : 'linkVisit', code };
+}
+
+function visitResultOf(code: string, tiers: Tiers, timeMs: number): ReadResultOf<'link' | 'gone' | 'notFound'> {
+  const value = getRow(tiers, namespaces.link, linkSuffix(code));
+  const result = linkResultOf(code, value, timeMs);
+  if (value === undefined || result.kind !== 'gone') return result;
+  const row = decodeLinkRow(code, value);
+  if (isBlocked(row)) return { ...result, isBlocked: true };
+  const link = linkIn(row);
+  return link === undefined || result.expiredUrl === undefined ? result : { ...result, link };
+}
 
 /** Returns the result of reading a link whose row has this value, at this shard time. */
 export function linkResultOf(
@@ -89,13 +114,14 @@ export const linkResult: ResultSpec<ReadResultOf<'link'>> = {
 };
 
 /** The wire format uses the array index, so never reorder this list. */
-const goneForms = [...deadReasons, 'expiredWithUrl', 'expiredAlias', 'blocked'] as const;
+const goneForms = [...deadReasons, 'expiredWithUrl', 'expiredAlias', 'blocked', 'expiredLink'] as const;
 
 export const goneResult: ResultSpec<ReadResultOf<'gone'>> = {
   number: 3,
-  write(writer, { reason, expiredUrl, aliasUrl, isBlocked: blocked }) {
+  write(writer, { reason, expiredUrl, aliasUrl, link, isBlocked: blocked }) {
     if (blocked === true) writer.uint8(goneForms.indexOf('blocked')).uint8(deadReasons.indexOf(reason));
     else if (expiredUrl === undefined) writer.uint8(goneForms.indexOf(reason));
+    else if (link !== undefined) writeLink(writer.uint8(goneForms.indexOf('expiredLink')).text(expiredUrl), link);
     else if (aliasUrl === undefined) writer.uint8(goneForms.indexOf('expiredWithUrl')).text(expiredUrl);
     else writer.uint8(goneForms.indexOf('expiredAlias')).text(expiredUrl).text(aliasUrl);
   },
@@ -108,6 +134,8 @@ export const goneResult: ResultSpec<ReadResultOf<'gone'>> = {
         return gone('expired', reader.text());
       case 'expiredAlias':
         return { kind: 'gone', reason: 'expired', expiredUrl: reader.text(), aliasUrl: reader.text() };
+      case 'expiredLink':
+        return { kind: 'gone', reason: 'expired', expiredUrl: reader.text(), link: readLink(reader) };
       default:
         return gone(form, undefined);
     }

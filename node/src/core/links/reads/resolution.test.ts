@@ -62,6 +62,7 @@ it('a cached alias still names its target once it has expired', () => {
     reason: 'expired',
     expiredUrl,
     aliasUrl: 'alias-of:menu',
+    link: { creatorId: link.creatorId, url: 'alias-of:menu', expiredUrl },
   });
 });
 

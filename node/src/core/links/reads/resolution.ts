@@ -15,6 +15,12 @@ export interface LinkExtras extends Pick<LinkIdentity, 'reportClicks' | 'externa
   readonly card?: LinkCard | undefined;
 }
 
+/** The owner and the destinations of a link, by which a ban matches it. */
+export interface BannableLink extends Pick<Link, 'expiredUrl' | 'urlTemplate' | 'rules'> {
+  readonly creatorId?: string | undefined;
+  readonly url?: string | undefined;
+}
+
 interface Destination extends LinkIdentity, LinkExtras {
   readonly url: string;
   readonly expiresAtMs: number | undefined;
@@ -44,6 +50,8 @@ export type LinkResolution =
       readonly expiredUrl?: string;
       /** The URL of an expired alias, whose `expiredUrl` applies only while its target is not blocked. */
       readonly aliasUrl?: string;
+      /** Set together with `expiredUrl`, if the shard has returned the link's fields. */
+      readonly link?: BannableLink;
       readonly isBlocked?: true;
     };
 
@@ -56,7 +64,8 @@ const expired: Gone = { kind: 'gone', reason: 'expired' };
 /** Converts the result of reading a link into the outcome for a visitor. */
 export function resolutionOf(result: ReadResult): LinkResolution {
   if (result.kind === 'gone') {
-    const gone = result.reason === 'expired' ? expiredTo(result.expiredUrl, result.aliasUrl) : deleted;
+    const { reason, expiredUrl, aliasUrl, link } = result;
+    const gone = reason === 'expired' ? expiredTo(expiredUrl, link?.url ?? aliasUrl, link) : deleted;
     return result.isBlocked === true ? { ...gone, isBlocked: true } : gone;
   }
   if (result.kind !== 'link') return notFound;
@@ -77,9 +86,31 @@ export function extrasOf({ reportClicks, externalId, card }: LinkExtras): LinkEx
   return { reportClicks, ...(externalId !== undefined && { externalId }), ...(card && { card }) };
 }
 
-function expiredTo(expiredUrl: string | undefined, url: string | undefined): Gone {
+function expiredTo(expiredUrl: string | undefined, url: string | undefined, link: BannableLink | undefined): Gone {
   if (expiredUrl === undefined) return expired;
-  return isAliasUrl(url) ? { ...expired, expiredUrl, aliasUrl: url } : { ...expired, expiredUrl };
+  const gone = isAliasUrl(url) ? { ...expired, expiredUrl, aliasUrl: url } : { ...expired, expiredUrl };
+  if (link === undefined) return gone;
+  const { creatorId, urlTemplate, rules } = link;
+  return {
+    ...gone,
+    link: { creatorId, url, expiredUrl, ...(urlTemplate && { urlTemplate }), ...(rules && { rules }) },
+  };
+}
+
+/** Returns the fields that a ban can match, or undefined if the resolution leads nowhere. */
+export function bannableLinkOf(resolution: LinkResolution): BannableLink | undefined {
+  switch (resolution.kind) {
+    case 'found':
+      return resolution;
+    case 'conditional': {
+      const { expiredUrl, urlTemplate, rules } = resolution.options;
+      return { creatorId: resolution.creatorId, url: resolution.url, expiredUrl, urlTemplate, rules };
+    }
+    case 'gone':
+      return resolution.expiredUrl === undefined ? undefined : (resolution.link ?? resolution);
+    case 'notFound':
+      return undefined;
+  }
 }
 
 export function isLive(resolution: LinkResolution | undefined): resolution is Extract<LinkResolution, Destination> {
@@ -96,6 +127,7 @@ export function resolutionAt(resolution: LinkResolution, timeMs: number): LinkRe
 }
 
 function afterExpiry(resolution: Exclude<LinkResolution, Gone>): Gone {
-  if (resolution.kind === 'conditional') return expiredTo(resolution.options.expiredUrl, resolution.url);
+  if (resolution.kind === 'conditional')
+    return expiredTo(resolution.options.expiredUrl, resolution.url, bannableLinkOf(resolution));
   return resolution.kind === 'notFound' && resolution.reason === 'blocked' ? { ...expired, isBlocked: true } : expired;
 }

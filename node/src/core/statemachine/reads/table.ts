@@ -13,6 +13,7 @@ import {
   linksByTimeResult,
   linksRead,
   linksResult,
+  linkRedirectRead,
   linkVisitRead,
 } from '../../links/reads/link-reads.ts';
 import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
@@ -36,6 +37,7 @@ import { uncollectedRead, uncollectedResult } from './uncollected-reads.ts';
 const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   link: linkRead,
   linkVisit: linkVisitRead,
+  linkRedirect: linkRedirectRead,
   linkBlock: linkBlockRead,
   links: linksRead,
   linksByTime: linksByTimeRead,

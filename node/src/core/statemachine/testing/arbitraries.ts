@@ -260,6 +260,7 @@ export const readOp: fc.Arbitrary<ReadOp> = fc.oneof(
   recordRead,
   fc.record({ type: fc.constant('link' as const), code }),
   fc.record({ type: fc.constant('linkVisit' as const), code }),
+  fc.record({ type: fc.constant('linkRedirect' as const), code }),
   fc.record({ type: fc.constant('linkBlock' as const), code }),
   fc.record({ type: fc.constant('links' as const), creatorId: text, afterRevision: revision, limit: positive }),
   fc.record({ type: fc.constant('linkRange' as const), after: code, limit: positive }),
@@ -319,6 +320,7 @@ export const readResult: fc.Arbitrary<ReadResult> = fc.oneof(
   fc.constant<ReadResult>({ kind: 'notFound' }),
   fc.record({ kind: fc.constant('gone' as const), reason: deadReason }),
   fc.record({ kind: fc.constant('gone' as const), reason: deadReason, isBlocked: fc.constant(true as const) }),
+  fc.record({ kind: fc.constant('gone' as const), reason: fc.constant('expired' as const), expiredUrl: text, link }),
   fc.record({
     kind: fc.constant('gone' as const),
     reason: fc.constant('expired' as const),

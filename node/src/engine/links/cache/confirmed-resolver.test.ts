@@ -27,7 +27,7 @@ function shardOf(response: (code: string) => ReadResult | Error | 'outdated') {
   const requests: string[] = [];
   const opened = new Map<string, () => void>();
   const read = async (operations: readonly ReadOp[]): Promise<readonly ReadResult[] | undefined> => {
-    const codes = operations.map((operation) => (operation.type === 'linkVisit' ? operation.code : ''));
+    const codes = operations.map((operation) => (operation.type === 'linkRedirect' ? operation.code : ''));
     requests.push(codes.join(''));
     await new Promise<void>((resolve) => opened.set(codes.join(''), resolve));
     const responses = codes.map(response);

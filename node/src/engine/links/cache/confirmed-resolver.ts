@@ -80,6 +80,7 @@ export class ConfirmedResolver {
   }
 }
 
+/** This read stays on the node, so it needs no feature level. Its cached result must also serve after the level is raised. */
 function readOf({ code }: RequestedCode): ReadOp {
-  return { type: 'linkVisit', code };
+  return { type: 'linkRedirect', code };
 }

@@ -91,6 +91,6 @@ function outlineOf({ level, shards, domains = [], bans = [] }: ClusterMap): stri
     level,
     shards.map(({ id }) => id),
     domains.map(({ name }) => name),
-    bans.map(({ value }) => value),
+    bans.map(({ value, stopsLinks }) => [value, stopsLinks]),
   ]);
 }

@@ -77,13 +77,22 @@ function withHostsOf(restored: ClusterMap, newer: readonly NewerMap[]): ClusterM
   return withLostHosts(restored, lostHosts(restored, maps));
 }
 
-export function hasBan(bans: readonly Ban[] | undefined, { kind, value }: Ban): boolean {
-  return bans?.some((ban) => ban.kind === kind && ban.value === value) === true;
+export function hasBan(bans: readonly Ban[] | undefined, ban: Ban): boolean {
+  return bans?.some((one) => isSameBan(one, ban)) === true;
+}
+
+/** Like `hasBan`, but a ban that keeps its links does not cover one that stops them. */
+export function coversBan(bans: readonly Ban[] | undefined, ban: Ban): boolean {
+  return bans?.some((one) => isSameBan(one, ban) && (one.stopsLinks === true || ban.stopsLinks !== true)) === true;
+}
+
+function isSameBan(a: Ban, b: Ban): boolean {
+  return a.kind === b.kind && a.value === b.value;
 }
 
 function remainingBans(bans: ClusterMap['bans'], { map, base }: NewerMap): ClusterMap['bans'] {
-  const added = (map.bans ?? []).filter((ban) => !hasBan(bans, ban) && !hasBan(base?.map.bans, ban));
-  return added.length === 0 ? bans : [...(bans ?? []), ...added];
+  const added = (map.bans ?? []).filter((ban) => !coversBan(bans, ban) && !coversBan(base?.map.bans, ban));
+  return added.length === 0 ? bans : [...(bans ?? []).filter((ban) => !hasBan(added, ban)), ...added];
 }
 
 function remainingDomains(domains: ClusterMap['domains'], { map, base }: NewerMap): ClusterMap['domains'] {

@@ -14,7 +14,7 @@ import type { Erased } from './erased-records.ts';
 import { banFinder } from './link-protections.ts';
 import { lostHosts } from './lost-hosts.ts';
 import type { LostHost } from './lost-hosts.ts';
-import { hasBan, remainingMap } from './map-rules.ts';
+import { coversBan, hasBan, remainingMap } from './map-rules.ts';
 import { comparing } from './newer-states.ts';
 import type { Comparison } from './newer-states.ts';
 import type { OpenSource } from './open-source.ts';
@@ -90,7 +90,7 @@ export async function findWithdrawals(
     yield* linkChanges({ ...comparison, shardTimeMs: timeOf(shard), trashMs, reusesCodes, bansOf }, shard.info, erased);
   }
   const tally = new Tally();
-  for (const ban of bans) if (!hasBan(map.bans, ban)) tally.list('bans', `${ban.kind} ${ban.value}`);
+  for (const ban of bans) if (!coversBan(map.bans, ban)) tally.list('bans', `${ban.kind} ${ban.value}`);
   for (const domain of domains) if (!map.domains?.includes(domain)) tally.list('domains', domain.name);
   await comparing(async () => {
     for (const [i, shard] of stored.shards.entries()) {

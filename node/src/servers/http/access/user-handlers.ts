@@ -142,7 +142,7 @@ async function endingBan(
   if (!banned.includes(creatorIdOf(user)) || banned.includes(nextId)) return [];
   if (user.invited)
     return [`the ban of ${describePerson(user)} ends if they return, because they get a new ID; ban them again then`];
-  await bans.add({ kind: 'owner', value: nextId }, options);
+  await bans.extendToOwner([creatorIdOf(user)], nextId, options);
   return [];
 }
 

@@ -29,12 +29,13 @@ export function banHandlers(stores: Services): Handlers<typeof banOperations> {
   const { bans } = stores;
   return {
     listBans: async (_input, { options }) => ({ bans: await bans.list(options) }),
-    putBan: async (given, { options, describeChange }) => {
+    putBan: async ({ keepLinks = false, ...given }, { options, describeChange }) => {
       const { ban, others } = await expand(stores, given, false, options);
-      describeChange(targetOf(ban), { banned: true, alsoBanned: unlessEmpty(others) });
-      const added = await bans.add(ban, options);
+      describeChange(targetOf(ban), { banned: true, ...(keepLinks && { keepLinks }), alsoBanned: unlessEmpty(others) });
+      const stopsLinks = !keepLinks;
+      const added = await bans.add({ ...ban, stopsLinks }, options);
       if (ban.kind === 'host') return added;
-      for (const value of others) await bans.add({ kind: 'owner', value }, options);
+      for (const value of others) await bans.add({ kind: 'owner', value, stopsLinks }, options);
       const { remaining, warnings } = await unbanned(stores, added.value, options);
       return {
         ...added,

@@ -48,7 +48,9 @@ export function importExportHandlers(
       const counts = links.map((_, i): Counts => ({ clicks: totals[i], usedVisits: used[i] || undefined })).values();
       return {
         // The entries that have a link are in the order of `counts`.
-        links: entries.map((entry) => entryJson(entry, entry.link && counts.next().value, withHashes)),
+        links: entries.map((entry) =>
+          withBan(entryJson(entry, entry.link && counts.next().value, withHashes), entry, shortUrls),
+        ),
         shortUrlBase: shortUrls.base.startsWith('http') ? shortUrls.base : undefined,
         primaryHosts: shortUrls.primaryHosts.size === 0 ? undefined : Object.fromEntries(shortUrls.primaryHosts),
         nextCursor: next,
@@ -103,6 +105,13 @@ function versionOf(version: Json<typeof importedVersion>): ImportedVersion {
 function countedLink({ link, versions }: ExportEntry): Link | undefined {
   const maxVisits = link?.maxVisits ?? versions?.find((one) => one.link.maxVisits !== undefined)?.link.maxVisits;
   return link === undefined || maxVisits === link.maxVisits ? link : { ...link, maxVisits };
+}
+
+/** An export has no bans, so a link that only a ban stops is exported as blocked, and without its fallback URL. */
+function withBan(json: ExportedLink, { link, removal }: ExportEntry, shortUrls: ShortUrls): ExportedLink {
+  if (link?.disabled === true || removal?.reason === 'deleted') return json;
+  if (!shortUrls.isBanned(link ?? { expiredUrl: removal?.expiredUrl })) return json;
+  return { ...json, ...(link && { blocked: true }), ...(removal && { expiredUrl: undefined }) };
 }
 
 type Writable<T> = { -readonly [Key in keyof T]: T[Key] };

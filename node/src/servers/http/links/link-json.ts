@@ -10,7 +10,7 @@ import { optionsJson } from './options-json.ts';
 /**
  * The JSON representation of a link in responses and watch events.
  * @param shortUrls is based on `links.publicUrl`. A node's own address is no substitute, because every node must return
- * the same link. Watch events omit the argument, and have no `shortUrl`.
+ * the same link. Watch events omit the argument, and have neither `shortUrl` nor `banned`.
  */
 export function linkJson(link: SavedLink, shortUrls?: ShortUrls) {
   const createdMs = originalCreationMs(link);
@@ -27,6 +27,7 @@ export function linkJson(link: SavedLink, shortUrls?: ShortUrls) {
     expiresAt: link.expiresAtMs === undefined ? null : formatTimestamp(link.expiresAtMs),
     disabled: link.disabled,
     blocked: link.block === undefined ? undefined : true,
+    banned: shortUrls?.isBanned(link) === true ? true : undefined,
     revision: link.revision,
     ...publicAttributesOf(link),
     ...optionsJson(link),

@@ -104,7 +104,7 @@ export function optionalTimestamp(ms: number | undefined): string | undefined {
 export function foundJson(link: FoundLink, shortUrls: ShortUrls) {
   const { status, usedVisits, removedAtMs, removedBy, statusUntilMs } = link;
   const json = { ...linkJson(link, shortUrls), status, usedVisits };
-  if (removedAtMs === undefined) return json;
+  if (removedAtMs === undefined) return json.banned === true ? { ...json, status: 'blocked' as const } : json;
   const keptUntil = optionalTimestamp(statusUntilMs);
   return { ...json, removedAt: formatTimestamp(removedAtMs), removedBy, keptUntil };
 }

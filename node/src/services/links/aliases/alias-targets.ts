@@ -13,6 +13,7 @@ import type { Holder } from '../../shared/code-holders.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
+import { isStoppedByBan } from '../bans/banned-links.ts';
 import { withStatus } from '../search/read-links.ts';
 
 /** Returns undefined unless the link is an alias. */
@@ -86,7 +87,8 @@ async function readStatuses(
   const statuses = new Map<string, LinkStatus>();
   const live: Link[] = [];
   for (const [code, { link, removal, isBlocked }] of await readHolders(dependencies, codes, options)) {
-    if (isBlocked) statuses.set(code, 'blocked');
+    const isBanned = link !== undefined && removal === undefined && isStoppedByBan(dependencies.shards.map(), link);
+    if (isBlocked || isBanned) statuses.set(code, 'blocked');
     else if (removal !== undefined) statuses.set(code, removal);
     else if (link !== undefined && !isAliasUrl(link.url)) live.push(link);
   }

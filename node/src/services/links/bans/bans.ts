@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bans destination hosts and owners. A ban only rejects writes (`write-rules.ts`). Existing links are blocked one by
-// one in a scan of all links, so redirects never consult the bans.
+// Bans destination hosts and owners. Every ban rejects writes (`write-rules.ts`), and one with `stopsLinks` also stops the
+// redirects of the links that match it (`banned-links.ts`). A scan then blocks those links one by one, which records
+// their status and their events (`block-matching.ts`).
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { levelOf, stoppingBanLevel } from '../../../core/cluster/cluster-map.ts';
 import type { Ban } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { changeMap, readMap } from '../../shared/call-admin.ts';
@@ -11,7 +13,6 @@ import { canonicalPattern } from '../fields/host-lists.ts';
 import { normalizeHost } from '../fields/link-codes.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import type { CreateContext } from '../write/new-links.ts';
-import { bannedValues } from '../write/restrictions.ts';
 import { blockMatching } from './block-matching.ts';
 import type { Scan, ScanPage } from './block-matching.ts';
 import { hostMatcher } from './domain-destinations.ts';
@@ -19,10 +20,10 @@ import { hostMatcher } from './domain-destinations.ts';
 /** Failures are ServiceErrors. */
 export interface BanService {
   list(options: CallOptions): Promise<readonly Ban[]>;
-  /** Returns the ban in its stored form. */
+  /** Adds or replaces a ban, and returns it in its stored form, which lacks `stopsLinks` below `stoppingBanLevel`. */
   add(ban: Ban, options: WriteOptions): Promise<Ban>;
   remove(ban: Ban, options: WriteOptions): Promise<void>;
-  /** Bans the creator ID `heir` if one of `owners` is banned. */
+  /** Gives the creator ID `heir` the strictest of its own ban and those of `owners`, if one of them is banned. */
   extendToOwner(owners: readonly string[], heir: string, options: WriteOptions): Promise<void>;
   /** Blocks or unblocks the next links that have this owner, or a destination on this host. */
   blockMatching(scan: Scan, options: WriteOptions): Promise<ScanPage>;
@@ -43,7 +44,11 @@ export function newBanService(context: CreateContext): BanService {
   };
   return {
     list,
-    add: async (ban, options) => set(checkBan(ban), true, options),
+    add: async (given, options) => {
+      const ban = checkBan(given);
+      const stopsLinks = given.stopsLinks === true && levelOf(await readMap(shards, options)) >= stoppingBanLevel;
+      return set(stopsLinks ? { ...ban, stopsLinks } : ban, true, options);
+    },
     remove: async (given, options) => {
       const ban = checkBan(given);
       if (!(await list(options)).some(({ kind, value }) => kind === ban.kind && value === ban.value))
@@ -51,8 +56,11 @@ export function newBanService(context: CreateContext): BanService {
       await set(ban, false, options);
     },
     extendToOwner: async (owners, heir, options) => {
-      if (bannedValues(await list(options), 'owner').some((owner) => owners.includes(owner)))
-        await set(checkBan({ kind: 'owner', value: heir }), true, options);
+      const bans = (await list(options)).filter(({ kind }) => kind === 'owner');
+      const inherited = bans.filter(({ value }) => owners.includes(value));
+      if (inherited.length === 0) return;
+      const stopsLinks = [...inherited, ...bans.filter(({ value }) => value === heir)].some((ban) => ban.stopsLinks);
+      await set({ ...checkBan({ kind: 'owner', value: heir }), ...(stopsLinks && { stopsLinks }) }, true, options);
     },
     blockMatching: async (scan, options) => blockMatching(context, { ...scan, ...checkBan(scan) }, options),
     matchingDomains: (ban) => {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Scans all links, and blocks or unblocks those that match a ban. Each block records the ban as its cause, so that
-// lifting the ban reverts only its own blocks. A block that has no cause, or that an earlier ban left behind, is
-// reported for confirmation instead.
+// Blocks or unblocks the links that match a ban. Those of a host are found by reading all links, and those of an owner
+// through the creator index (`owned-links.ts`). Each block records the ban as its cause, so that lifting the ban reverts
+// only its own blocks. A block that has no cause, or that an earlier ban left behind, is reported for confirmation instead.
+import { compareUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { emailAddress, normalAddress } from '@shortlink/common/people/user-ids.ts';
+import { levelOf, stoppingBanLevel } from '../../../core/cluster/cluster-map.ts';
 import type { Ban } from '../../../core/cluster/cluster-map.ts';
 import { individualCause } from '../../../core/links/rows/blocked-link.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
@@ -18,7 +20,8 @@ import type { ExportEntry } from '../import-export/export-links.ts';
 import { blockLink } from '../write/block-link.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { bannedValues } from '../write/restrictions.ts';
-import { hostMatcher } from './domain-destinations.ts';
+import { banMatcher } from './banned-links.ts';
+import { isOwnedCursor, ownedLinks } from './owned-links.ts';
 
 export interface Scan extends Ban {
   /** The further creator IDs of a banned owner. */
@@ -50,6 +53,11 @@ export interface ScanPage {
 
 /** Undefined if the link is already in the requested state. */
 type Verdict = 'change' | 'unconfirmed' | 'keep' | undefined;
+
+interface Matches {
+  readonly matches: readonly (Match & { readonly verdict: Verdict })[];
+  readonly nextCursor: string | undefined;
+}
 
 const matchesPerRequest = 200;
 const examplesMax = 5;
@@ -87,14 +95,52 @@ function causesOf({ kind, value: first, others = [] }: Scan): ReadonlySet<string
   return new Set([first, ...others].map((value) => causeOf({ kind, value })));
 }
 
-async function findMatches(
-  context: CreateContext,
-  scan: Scan,
-  call: WriteOptions,
-): Promise<{ readonly matches: readonly (Match & { verdict: Verdict })[]; readonly nextCursor: string | undefined }> {
+async function findMatches(context: CreateContext, scan: Scan, call: WriteOptions): Promise<Matches> {
   // Further pages start only early in the request, so that the last one has time to finish.
   const paging = shortened(context.clock, call, { share: 0.25 });
-  const matchingUrl = matcherOf(scan);
+  const mayContinue = (pages: number): boolean => pages < pagesPerRequest && remainingMs(context.clock, paging) > 0;
+  const matchesIn = judge(context, scan);
+  let cursor = scan.cursor ?? '';
+  if (usesCreatorIndex(context, scan)) {
+    const owners = [scan.value, ...(scan.others ?? [])];
+    const matches: Matches['matches'][number][] = [];
+    for (let pages = 1; ; pages++) {
+      const limit = matchesPerRequest - matches.length;
+      const { links, next } = await ownedLinks(context, { owners, cursor, limit }, call);
+      matches.push(...matchesIn(links.map((link) => ({ code: link.code, link }))));
+      if (next === undefined || matches.length === matchesPerRequest || !mayContinue(pages))
+        return { matches: matches.sort((a, b) => compareUtf8(a.code, b.code)), nextCursor: next };
+      cursor = next;
+    }
+  }
+  for (let pages = 1; ; pages++) {
+    const { entries, next } = await exportPage(context, cursor, call);
+    const found = matchesIn(entries);
+    const matches = found.slice(0, matchesPerRequest);
+    const nextCursor = found.length > matches.length ? matches.at(-1)?.code : next;
+    if (nextCursor === undefined || found.length > 0 || !mayContinue(pages)) return { matches, nextCursor };
+    cursor = nextCursor;
+  }
+}
+
+/** A scan continues as it began. Below `stoppingBanLevel`, its next request may reach a node that takes any cursor for a code. */
+function usesCreatorIndex({ shards }: CreateContext, scan: Scan): boolean {
+  if (scan.kind !== 'owner') return false;
+  if (scan.cursor) return isOwnedCursor(scan.cursor);
+  return levelOf(currentMap(shards)) >= stoppingBanLevel && !matchesAnySpelling(scan);
+}
+
+/** After a ban is lifted, nothing lists the spelling of an address whose key is gone, so all links are compared. */
+function matchesAnySpelling({ kind, value, others = [], blocked }: Scan): boolean {
+  return kind === 'owner' && !blocked && [value, ...others].some((id) => emailAddress.test(id));
+}
+
+/** Returns a function that selects the links that match the ban and are not in the requested state. */
+function judge(context: CreateContext, scan: Scan): (entries: readonly ExportEntry[]) => Matches['matches'] {
+  const { kind, value, others = [] } = scan;
+  const ignoresSpelling = matchesAnySpelling(scan);
+  const formOf = (id: string): string => (ignoresSpelling && emailAddress.test(id) ? normalAddress(id) : id);
+  const matchingUrl = banMatcher([value, ...others].map((one) => ({ kind, value: formOf(one) })));
   const isRejected = rejectionTest(context, scan);
   const causes = causesOf(scan);
   const verdictOf = (link: Link | undefined): Verdict => {
@@ -103,36 +149,14 @@ async function findMatches(
     if (link.blockCause === individualCause || isRejected(link)) return 'keep';
     return causes.has(link.blockCause) ? 'change' : 'unconfirmed';
   };
-  let after = scan.cursor ?? '';
-  for (let pages = 1; ; pages++) {
-    const { entries, next } = await exportPage(context, after, call);
-    const found = entries.flatMap((entry) => {
-      const url = matchingUrl(entry);
+  return (entries) =>
+    entries.flatMap(({ code, link, removal }) => {
+      const compared = link && ignoresSpelling ? { ...link, creatorId: formOf(link.creatorId) } : link;
+      const url = matchingUrl(compared ?? { expiredUrl: removal?.expiredUrl });
       if (url === undefined) return [];
-      const verdict = verdictOf(entry.link);
-      return verdict === undefined ? [] : [{ code: entry.code, url, verdict }];
+      const verdict = verdictOf(link);
+      return verdict === undefined ? [] : [{ code, url, verdict }];
     });
-    const matches = found.slice(0, matchesPerRequest);
-    const nextCursor = found.length > matches.length ? matches.at(-1)?.code : next;
-    const mayContinue = found.length === 0 && pages < pagesPerRequest && remainingMs(context.clock, paging) > 0;
-    if (nextCursor === undefined || !mayContinue) return { matches, nextCursor };
-    after = nextCursor;
-  }
-}
-
-/** Returns a function that finds the destination by which a link matches the ban. */
-function matcherOf({ kind, value, others = [], blocked }: Scan): (entry: ExportEntry) => string | undefined {
-  if (kind === 'owner') {
-    // After a ban is lifted, nothing lists the spelling of an address whose key is gone.
-    const formOf = (id: string): string => (blocked || !emailAddress.test(id) ? id : normalAddress(id));
-    const owners = new Set([value, ...others].map(formOf));
-    return ({ link }) => (link !== undefined && owners.has(formOf(link.creatorId)) ? link.url : undefined);
-  }
-  const isOnHost = hostMatcher([value]);
-  return ({ link, removal }) =>
-    [link?.url, link?.expiredUrl, link?.urlTemplate, removal?.expiredUrl, ...(link?.rules ?? []).map(({ url }) => url)]
-      // A template has placeholders only after its host.
-      .find(isOnHost);
 }
 
 /** Returns a function that tests whether a ban or the destination policy rejects a link. */

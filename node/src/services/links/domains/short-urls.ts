@@ -2,8 +2,13 @@
 // Builds the URL under which visitors reach a link. A domain's host is assumed to be served by HTTPS on the standard
 // port. The default domain uses `links.publicUrl`, unless it was renamed or another domain captures that URL.
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
+import type { BannableLink } from '../../../core/links/reads/resolution.ts';
+import { isStoppedByBan } from '../bans/banned-links.ts';
 import { captorOf } from './public-url.ts';
 import type { DomainMap } from './public-url.ts';
+
+type ServedMap = DomainMap & Pick<ClusterMap, 'bans'>;
 
 interface Roots extends DomainMap {
   readonly base: string;
@@ -14,7 +19,7 @@ interface Roots extends DomainMap {
 
 export class ShortUrls {
   readonly #configured: string;
-  readonly #map: () => DomainMap | undefined;
+  readonly #map: () => ServedMap | undefined;
   readonly #fallback: string;
   #roots: Roots | undefined;
 
@@ -22,7 +27,7 @@ export class ShortUrls {
    * @param configured the configured base of the default domain, which is empty or `:PORT` if it is unknown
    * @param fallback replaces a captured base if the default domain has no other host
    */
-  constructor(configured: string, map: () => DomainMap | undefined, fallback = '') {
+  constructor(configured: string, map: () => ServedMap | undefined, fallback = '') {
     this.#configured = configured;
     this.#map = map;
     this.#fallback = fallback;
@@ -43,6 +48,11 @@ export class ShortUrls {
     const roots = this.#current();
     const root = domain === undefined ? roots.root : `https://${roots.primaryHosts.get(domain) ?? domain}`;
     return root && `${root}/${encodeURI(path)}`;
+  }
+
+  /** Whether a ban stops the link's short URL from redirecting. */
+  isBanned(link: BannableLink): boolean {
+    return isStoppedByBan(this.#map(), link);
   }
 
   /** Like `of`, but completes a base of `:PORT` with the host that the client used. */

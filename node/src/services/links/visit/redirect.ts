@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Resolves codes to URLs for redirects, with one read for many codes.
+// Resolves codes to URLs for redirects, with one read for many codes. Bans are applied to each result after the link
+// cache, so adding or lifting one invalidates nothing.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isLinkCode } from '../../../core/links/codes/link-code.ts';
-import { extrasOf } from '../../../core/links/reads/resolution.ts';
+import { bannableLinkOf, extrasOf } from '../../../core/links/reads/resolution.ts';
 import type {
   ConditionalLink,
   LinkExtras,
@@ -15,6 +16,7 @@ import type { Clock } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { Consistency, ReadOptions, Shards } from '../../../ports/shards.ts';
 import { shardOfCode } from '../../shared/find-shard.ts';
+import { isStoppedByBan } from '../bans/banned-links.ts';
 import type { StaleLinks } from './stale-links.ts';
 
 /** A code's destination, or the reason why it has none. This is plain data, because it is sent between threads. */
@@ -70,6 +72,8 @@ const readMaxCodes = 1000;
 const noShard: ShardId = -1;
 
 const impossibleCode: Resolution = { kind: 'impossibleCode' };
+const blocked: LinkResolution = { kind: 'notFound', reason: 'blocked' };
+const blockedAndExpired: LinkResolution = { kind: 'gone', reason: 'expired', isBlocked: true };
 const unavailable = { kind: 'unavailable' } as const;
 /** Like `unavailable`, but distinguishes a shard without a quorum from an unreadable chunk. */
 const unconfirmed = { kind: 'unavailable' } as const;
@@ -85,7 +89,9 @@ export function newRedirectService(
       const map = shards.map();
       // Without a map, the request's host has no domain yet. A later lookup could find another domain's link.
       if (map === undefined) return unavailable;
-      return isLinkCode(code) ? known?.find(shardOfLink(map, code), code) : impossibleCode;
+      if (!isLinkCode(code)) return impossibleCode;
+      const resolution = known?.find(shardOfLink(map, code), code);
+      return resolution && withBans(map, resolution);
     },
     groupOf: (code) => {
       const map = shards.map();
@@ -107,6 +113,14 @@ export function newRedirectService(
       return resolutions;
     },
   };
+}
+
+/** A link that a ban stops is resolved as if it were blocked. */
+function withBans(map: ClusterMap | undefined, resolution: LinkResolution): LinkResolution {
+  if (map?.bans === undefined) return resolution;
+  const link = bannableLinkOf(resolution);
+  if (link === undefined || !isStoppedByBan(map, link)) return resolution;
+  return resolution.kind === 'gone' ? blockedAndExpired : blocked;
 }
 
 /** Returns the shard that owns a valid code. */
@@ -196,13 +210,14 @@ async function resolveCodes(
     return undefined;
   };
   const resolutions = await shards.resolve(shard, codes, policy).catch(failed);
+  const map = shards.map();
   return resolutions?.map((resolution) =>
     resolution instanceof Promise
       ? resolution.then(
-          (later) => later ?? unavailable,
+          (later) => (later === undefined ? unavailable : withBans(shards.map(), later)),
           (error: unknown) => failed(error) ?? unconfirmed,
         )
-      : resolution,
+      : withBans(map, resolution),
   );
 }
 

@@ -9,6 +9,7 @@ import { requestDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import { blockedAliases, targetCodeOf } from '../aliases/alias-targets.ts';
+import { isStoppedByBan } from '../bans/banned-links.ts';
 import type { CreateContext } from './new-links.ts';
 import { revivalError } from './write-rules.ts';
 
@@ -36,6 +37,8 @@ export async function blockLink(
   if (result.kind !== 'link' && result.kind !== 'deleted') throw failureOf(result);
   const target = blocked && result.kind === 'link' ? targetCodeOf(result.link) : undefined;
   if (target !== undefined) return [`${code} is an alias; this does not block its target, ${target}`];
+  if (!blocked && result.kind === 'link' && isStoppedByBan(dependencies.shards.map(), result.link))
+    return ['a ban still stops the link; change its banned destination or owner, or lift the ban'];
   const error = result.kind === 'link' && !result.link.disabled ? revivalError(dependencies, result.link) : undefined;
   return error === undefined ? [] : [`the link redirects again, although ${error.message}`];
 }

@@ -36,6 +36,7 @@ export type ReadOp =
   | { readonly type: 'linkHistory'; readonly code: string }
   /** Like `link`, but the result for a removed link also has the fields that aliases depend on. */
   | { readonly type: 'linkVisit'; readonly code: string }
+  | { readonly type: 'linkRedirect'; readonly code: string }
   /** Whether a link is blocked, even if only its tombstone remains. */
   | { readonly type: 'linkBlock'; readonly code: string }
   /**
@@ -190,13 +191,15 @@ export type ReadResult =
   | { readonly kind: 'entryChecksum'; readonly checksum: number | undefined }
   /** `rows`: undefined when too much has changed. */
   | { readonly kind: 'changedRows'; readonly index: number; readonly rows: readonly ChangedRow[] | undefined }
-  /** Only a `linkVisit` read sets `aliasUrl` and `isBlocked`. */
+  /** Only `linkVisit` sets `aliasUrl`, only `linkRedirect` sets `link`, and only these two reads set `isBlocked`. */
   | {
       readonly kind: 'gone';
       readonly reason: DeadReason;
       readonly expiredUrl?: string;
       /** The URL of an expired alias that has an `expiredUrl`. */
       readonly aliasUrl?: string;
+      /** An expired link that has an `expiredUrl`. */
+      readonly link?: Link;
       readonly isBlocked?: true;
     }
   /** `nextRevision`: pass it as `afterRevision` for the next page; undefined at the end. */
