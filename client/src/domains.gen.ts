@@ -7,7 +7,9 @@
 export const defaultDomain = 'default';
 
 export const domainLimits = {
-  count: 100,
+  count: 1000,
+  /** The settings of all domains together, without their sites. It keeps the cluster map within one peer message. */
+  settingsMaxBytes: 1024 * 1024,
   aliases: 10,
   formerHosts: 20,
   retiredHosts: 1000,

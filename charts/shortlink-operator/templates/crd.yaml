@@ -1102,7 +1102,7 @@ spec:
                     Domains that the operator creates or adopts, and whose settings it enforces. An adoption that would clear
                     a setting is rejected. Other domains are left alone, and removing an entry leaves its domain in
                     place.
-                  maxItems: 101
+                  maxItems: 1001
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   items:
@@ -1370,7 +1370,7 @@ spec:
                       type: array
                       description: Domains on which lower-case codes match in any case, and unknown codes lead to a page that offers to create them. Also set `spec.api.publicUrl`.
                       default: []
-                      maxItems: 100
+                      maxItems: 1000
                       x-kubernetes-list-type: set
                       items:
                         type: string

@@ -18,6 +18,7 @@ import { plural } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
+import { Field } from '../ui/field.tsx';
 import { PageHeader, Table } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
 import { onDemand } from '../ui/on-demand.tsx';
@@ -26,6 +27,7 @@ import { DnsDialog } from './dns-dialog.tsx';
 import { DomainDialog, ManagedDomainNotice } from './domain-dialog.tsx';
 import { FormerHosts } from './former-hosts.tsx';
 import { RenameDialog } from './rename-dialog.tsx';
+import { domainsPerPage, domainsWith } from './shown-domains.ts';
 
 const SiteDialog = onDemand(async () => (await import('../domain-site/site-dialog.tsx')).SiteDialog);
 
@@ -45,6 +47,10 @@ function DomainList(): VNode {
   const unknownCodes = useUnknownCodes();
   const query = useQuery('domains', async (options) => api.listDomains({}, options));
   const [dialog, setDialog] = useState<VNode>();
+  const [filter, setFilter] = useState('');
+  const [shown, setShown] = useState(domainsPerPage);
+  const isLong = (query.data?.domains.length ?? 0) > domainsPerPage;
+  const matching = domainsWith(query.data?.domains ?? [], isLong ? filter : '');
   const close = (): void => setDialog(undefined);
   const showDns = (domain: Api.Domain): void => setDialog(<DnsDialog domain={domain} onClose={close} />);
   const add = (): void => {
@@ -62,11 +68,12 @@ function DomainList(): VNode {
           </Button>
         )}
       </PageHeader>
+      {isLong && <Field label="Find a domain" value={filter} onChange={setFilter} />}
       <Loaded query={query} subject="domains">
-        {({ domains }) => (
+        {() => (
           <div class="card">
             <Table
-              rows={domains.map((domain) => ({ ...domain, id: domain.name }))}
+              rows={matching.slice(0, shown).map((domain) => ({ ...domain, id: domain.name }))}
               columns={{
                 Domain: (domain) => <DomainName {...domain} />,
                 'Home page': ({ rootUrl, notFoundUrl }) => destination(rootUrl ?? notFoundUrl),
@@ -78,6 +85,11 @@ function DomainList(): VNode {
                 }),
               }}
             />
+            {matching.length > shown && (
+              <Button variant="quiet" onClick={() => setShown(shown + domainsPerPage)}>
+                Show more
+              </Button>
+            )}
           </div>
         )}
       </Loaded>

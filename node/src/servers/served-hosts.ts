@@ -20,18 +20,18 @@ export function configuredHosts({ publicUrl, ownHosts }: HostOptions): readonly 
  */
 export class ServedHosts {
   readonly #configured: readonly string[];
-  #ofDomains: readonly string[] = [];
+  #ofDomains: ReadonlySet<string> = new Set();
 
   constructor(options: HostOptions) {
     this.#configured = configuredHosts(options);
   }
 
   update(domains: readonly Domain[] = [], sharedHosts: readonly string[] = []): void {
-    this.#ofDomains = [...domains.flatMap(hostsOf), ...sharedHosts];
+    this.#ofDomains = new Set([...domains.flatMap(hostsOf), ...sharedHosts]);
   }
 
   has(text: string): boolean {
     const host = normalizeHost(text);
-    return host !== undefined && (this.#configured.includes(host) || this.#ofDomains.includes(host));
+    return host !== undefined && (this.#configured.includes(host) || this.#ofDomains.has(host));
   }
 }

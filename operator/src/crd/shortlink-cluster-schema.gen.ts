@@ -807,7 +807,7 @@ export const shortLinkClusterSchema: Schema = {
         },
         "domains": {
           "type": "array",
-          "maxItems": 101,
+          "maxItems": 1001,
           "items": {
             "type": "object",
             "required": [
@@ -1065,7 +1065,7 @@ export const shortLinkClusterSchema: Schema = {
             "goLinkDomains": {
               "type": "array",
               "default": [],
-              "maxItems": 100,
+              "maxItems": 1000,
               "items": {
                 "type": "string",
                 "pattern": "^[A-Za-z0-9][A-Za-z0-9.-]*$",

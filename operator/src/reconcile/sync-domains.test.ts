@@ -49,6 +49,15 @@ it(
   },
 );
 
+it('the condition names at most ten of a thousand synced domains', async () => {
+  const scene = new Scene();
+  vi.spyOn(scene.nodes, 'syncDomains').mockResolvedValue({ rejected: [], warnings: [], creatorWarnings: [] });
+  await scene.want({ domains: Array.from({ length: 1000 }, (_, i) => ({ name: `d${i}.example` })) });
+  const { status } = await scene.settle();
+  const message = status?.conditions?.find(({ type }) => type === 'DomainsSynced')?.message;
+  expect(message).toMatch(/d9\.example and 990 more\.$/);
+});
+
 it('the condition names a creator who matches no person', async () => {
   const scene = new Scene();
   vi.spyOn(scene.nodes, 'syncDomains').mockResolvedValue({ rejected: [], warnings: [], creatorWarnings: ['no match'] });

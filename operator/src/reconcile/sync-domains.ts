@@ -48,15 +48,12 @@ async function attempt(
     const { rejected, warnings, creatorWarnings = [] } = await clusterApi.syncDomains(address, domains, signal);
     for (const note of warnings)
       publish({ regarding: cluster, type: 'Warning', reason: 'LinksStranded', action: 'SyncDomains', note });
-    if (rejected.length === 0)
-      return verdict(
-        'DomainsSynced',
-        'Synced',
-        [
-          `Up to date: ${domains.map(({ name, primaryHost = name }) => primaryHost).join(', ')}`,
-          ...creatorWarnings.slice(0, maxReported),
-        ].join('; '),
-      );
+    if (rejected.length === 0) {
+      const hosts = domains.slice(0, maxReported).map(({ name, primaryHost = name }) => primaryHost);
+      const more = domains.length > maxReported ? ` and ${domains.length - maxReported} more` : '';
+      const parts = [`Up to date: ${hosts.join(', ')}${more}`, ...creatorWarnings.slice(0, maxReported)];
+      return verdict('DomainsSynced', 'Synced', parts.join('; '));
+    }
     const problems = rejected.map(({ name, reason }) => `the domain ${name} was rejected: ${reason}`);
     const rest = problems.length > maxReported ? [`${problems.length - maxReported} more were rejected`] : [];
     return verdict('DomainsSynced', 'Rejected', [...problems.slice(0, maxReported), ...rest].join('; '));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { newestLevel } from '@shortlink/common/levels.ts';
+import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { domainLimits } from '@shortlink/common/links/domains.ts';
 import { expect, it } from 'vitest';
 import { applyDomainCommand } from './apply-domains.ts';
@@ -20,4 +20,28 @@ it.each<[DomainCommand, number]>([
   const mostThatFit = domainLimits.retiredHosts - retires;
   expect(resultWith(mostThatFit).ok).toBe(true);
   expect(resultWith(mostThatFit + 1)).toMatchObject({ ok: false, message: expect.stringContaining('retired hosts') });
+});
+
+function addTo(count: number, level: number, rootUrl?: string) {
+  const domains = [{ name: 'default', aliases: [] }];
+  for (let i = 0; i < count; i++) domains.push({ name: `${i}.test`, aliases: [], ...(rootUrl && { rootUrl }) });
+  const command = { type: 'putDomain', domain: { name: 'new.test', aliases: [] } } as const;
+  return applyDomainCommand(state, { ...mapOf(state), level, domains }, command).result;
+}
+
+it.each([
+  [minimumLevel, 100],
+  [newestLevel, 1000],
+])('a cluster at feature level %i can have %i domains besides the default one', (level, limit) => {
+  expect(addTo(limit - 1, level).ok).toBe(true);
+  expect(addTo(limit, level)).toMatchObject({
+    ok: false,
+    message: expect.stringContaining(`limit of ${limit} domains`),
+  });
+});
+
+it('the settings of many domains share a size limit', () => {
+  const longUrl = 'https://example.org/'.padEnd(domainLimits.urlMaxBytes, 'a');
+  expect(addTo(400, newestLevel, longUrl).ok).toBe(true);
+  expect(addTo(600, newestLevel, longUrl)).toMatchObject({ ok: false, message: expect.stringContaining('bytes') });
 });

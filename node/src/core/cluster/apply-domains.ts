@@ -15,6 +15,11 @@ import type { DomainCommand } from './meta-commands.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
 
+/** Below this feature level, a cluster can have only `smallCount` domains. */
+const manyDomainsLevel = 13;
+/** This many domains fit in the map whatever their settings. */
+const smallCount = 100;
+
 const tooManyRetired = `the limit of ${domainLimits.retiredHosts} retired hosts has been reached; release some first`;
 
 interface Directory {
@@ -48,12 +53,27 @@ export function applyDomainCommand(state: MetaState, map: ClusterMap, command: D
   const after = applyTo(before, command, levelOf(map));
   if (typeof after === 'string') return rejected(state, after);
   if (after === before) return unchanged(state, map);
+  const excess = excessOf(after.domains, levelOf(map));
+  if (excess !== undefined) return rejected(state, excess);
   const retiredHosts = keepsHosts && after.retiredHosts.length > 0 ? after.retiredHosts : undefined;
   return changed(
     state,
     { ...map, domains: after.domains, retiredHosts, sharedHosts: unlessEmpty(after.sharedHosts) },
     undefined,
   );
+}
+
+/** Returns why the map cannot hold these domains, or undefined if it can. */
+function excessOf(domains: readonly Domain[], level: number): string | undefined {
+  const count = domains.filter(({ name }) => name !== defaultDomain).length;
+  if (count <= smallCount) return undefined;
+  if (level < manyDomainsLevel)
+    return `the limit of ${smallCount} domains has been reached; remove one, or raise the feature level to ${manyDomainsLevel}`;
+  if (count > domainLimits.count)
+    return `the limit of ${domainLimits.count} domains has been reached; remove one first`;
+  const settings = JSON.stringify(domains.map((domain) => ({ ...domain, site: undefined })));
+  if (fitsUtf8(settings, domainLimits.settingsMaxBytes)) return undefined;
+  return `the hosts, URLs and restrictions of all domains together can have at most ${domainLimits.settingsMaxBytes} bytes; use shorter URLs, or remove a domain`;
 }
 
 /** Returns the new directory, or why the command is rejected. */
@@ -152,8 +172,6 @@ function store({ domains, retiredHosts, sharedHosts }: Directory, domain: Domain
   if ((domain.formerHosts?.length ?? 0) > domainLimits.formerHosts)
     return `a domain can have at most ${domainLimits.formerHosts} former hosts; release one first`;
   const all = [...others, domain].sort((a, b) => (a.name < b.name ? -1 : 1));
-  if (all.filter((one) => one.name !== defaultDomain).length > domainLimits.count)
-    return `the limit of ${domainLimits.count} domains has been reached; remove one first`;
   if (all.flatMap(({ creators = [], reservedCodes = [] }) => [...creators, ...reservedCodes]).length > restrictionsMax)
     return `all domains together can have at most ${restrictionsMax} creators and reserved codes`;
   if (!fitsUtf8(JSON.stringify(all.flatMap(({ site }) => site ?? [])), siteLimits.totalMaxBytes))
