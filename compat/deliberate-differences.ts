@@ -149,6 +149,10 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     interfaces: ['commands > shortlink > stream read > --limit > default changed from 1000 to 0'],
   },
   {
+    step: 'Exports of links and clicks no longer depend on the search index',
+    interfaces: ['http > read schemas > ClickExportPage > truncated > was removed'],
+  },
+  {
     step: 'The metric `shortlink_node_writable`',
     interfaces: ['metrics > shortlink_node_writable > was removed'],
   },

@@ -1735,8 +1735,6 @@ export interface ClickExportPage {
   readonly combinations?: ReadonlyArray<ClickCombination>;
   /** Why the statistics are not exact. utcBreakdowns: in an upgraded cluster, older bots, previews, QR scans and breakdowns are stored per UTC day, so they include some hours outside the period. roundedOffset: in an upgraded cluster, older clicks are stored per UTC hour, so their days start up to 30 minutes from midnight in this time zone. filterIncomplete: visits are not included if they lack a detail that a filter needs. totalsUnfiltered: filters apply only to the period, so the all-time totals include all visits. destinationAssumed: some clicks did not record their destination, or the UTM values that a rule inherits, so they are selected by the current URL of their link. retention: the period starts before the oldest day that clicks.keepDays retains. linksOmitted: some matching links are not included, because the selection is too large or the search index is incomplete. importsOmitted: the all-time total may lack imported clicks, because the search index is incomplete or disabled. topLinksIncomplete: the top links may lack a link, because not all links could be examined. */
   readonly caveats?: ReadonlyArray<"utcBreakdowns" | "roundedOffset" | "filterIncomplete" | "totalsUnfiltered" | "destinationAssumed" | "retention" | "linksOmitted" | "importsOmitted" | "topLinksIncomplete">;
-  /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
-  readonly truncated?: boolean;
   readonly nextCursor?: string;
   /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
@@ -3611,6 +3609,8 @@ export interface ReportDomains {
   }>;
   /** The domain to which a new report is limited by default. Absent if it needs domain or allDomains. */
   readonly defaultLimit?: string;
+  /** False if the search index is incomplete, so that links may be missing. */
+  readonly complete?: boolean;
   /** Always true: a report can be limited to a domain. */
   readonly canLimit: boolean;
 }
@@ -3743,7 +3743,7 @@ export interface ScrubOrder {
 
 export interface SearchPage {
   readonly links: ReadonlyArray<FoundLink>;
-  /** The matches on all pages, if requested. Counting stops at 100000. */
+  /** The matches on all pages, if requested. Counting stops at 100000. Beyond search.maxLinks, the total of an owner is omitted if counting takes too long. */
   readonly total?: number;
   /** Cursor for the next page; absent on the last page. */
   readonly nextCursor?: string;

@@ -10,7 +10,6 @@ export const errorReasons = {
   unknownOwner: 'The owner names no person or team, and has no links.',
   missingGrant: 'The token lacks a grant that the request needs.',
   missingScope: 'The token lacks the scope that the request needs.',
-  indexTruncated: 'An export could lack links because of `search.maxLinks`.',
   editedHere: 'The link of an imported row was created, changed or deleted here, and the row does not reflect that.',
   codeAssigned: 'An imported row has no code, and its message only says that one was generated or reused.',
   sharedLink: 'An imported row has no code, and differs from an earlier row only in cells that do not identify a link.',

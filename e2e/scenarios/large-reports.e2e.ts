@@ -121,10 +121,10 @@ test('beyond search.maxLinks, old links are found by code, owner and tag, also t
   const statusOf = async (path: string) => (await fetch(`${cluster.node(1).api}/api/v1/${path}`)).status;
   for (const [path, status] of Object.entries({
     'clicks:export?format=csv&tag=print': 200,
-    'clicks:export?format=csv&domain=default': 412,
+    'clicks:export?format=csv&domain=default': 200,
+    'clicks:export?format=ndjson&rows=combinations': 200,
     'links:export?tag=print': 200,
-    'links:export?q=owned3': 412,
-    // The links of a domain are read from the shards.
+    'links:export?q=owned3': 200,
     'links:export?domain=default': 200,
   }))
     expect(await statusOf(path), path).toBe(status);

@@ -6,7 +6,6 @@ import { operation } from '../operation.ts';
 import { read } from '../permissions.ts';
 import { boundedArray, cursor, filterWarnings, natural, positive, timestamp, timestampMs } from '../schemas.ts';
 import { caveats, clickStats, interval } from './click-stats.ts';
-import { truncated } from './search.ts';
 
 const importMaxEntries = 1000;
 
@@ -274,7 +273,6 @@ export const clickOperations = {
           links: z.array(linkClicks).optional(),
           combinations: z.array(clickCombination).optional(),
           caveats,
-          truncated,
           nextCursor: z.string().optional(),
           warnings: filterWarnings,
           clicksHeld: z.string().optional().describe('Why a node holds recent clicks in memory. The rows lack them.'),

@@ -27,7 +27,7 @@ const complete = z
   .boolean()
   .describe('False if the search index is being built, is behind a shard, or has exceeded its size limit.');
 
-export const truncated = z
+const truncated = z
   .boolean()
   .optional()
   .describe('True if links may be missing because of search.maxLinks, so that a retry does not help.');
@@ -118,7 +118,9 @@ export const searchOperations = {
           links: z.array(foundLink),
           total: natural
             .optional()
-            .describe(`The matches on all pages, if requested. Counting stops at ${limits.searchMaxTotal}.`),
+            .describe(
+              `The matches on all pages, if requested. Counting stops at ${limits.searchMaxTotal}. Beyond search.maxLinks, the total of an owner is omitted if counting takes too long.`,
+            ),
           nextCursor,
           complete,
           truncated,

@@ -235,6 +235,10 @@ export const sharedReportOperations = {
             .describe(
               'The domain to which a new report is limited by default. Absent if it needs domain or allDomains.',
             ),
+          complete: z
+            .boolean()
+            .optional()
+            .describe('False if the search index is incomplete, so that links may be missing.'),
           canLimit: z.boolean().describe('Always true: a report can be limited to a domain.'),
         })
         .meta({ id: 'ReportDomains' }),

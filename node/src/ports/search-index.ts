@@ -54,6 +54,13 @@ export interface IndexedLink extends Link {
   readonly statusUntilMs?: number | undefined;
 }
 
+/** Applies a filter to links that were read from the shards. */
+export interface LinkMatcher {
+  readonly matches: (link: IndexedLink) => boolean;
+  /** Whether a search by relevance puts this code first. */
+  readonly isExact: (code: string) => boolean;
+}
+
 /** Identifies a link and its position in search results, which is the same on every node. */
 export interface SearchHit extends Pick<Link, 'createdAtMs' | 'createRevision' | 'code'> {
   /** Set if the results are sorted by clicks. */

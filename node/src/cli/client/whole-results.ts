@@ -43,7 +43,7 @@ function whyIncomplete(response: Completeness): string | undefined {
   const { complete, truncated, truncatedAt, unusedCaveat, clicksHeld, partial, caveats } = response;
   if (truncated === true) {
     const scope = truncatedAt === undefined ? 'older links' : `links created up to ${truncatedAt}`;
-    return `it may lack ${scope}, because the cluster has more links than search.maxLinks; raise that option, or list the links of one owner with link list --creator-id`;
+    return `it may lack ${scope}, because the cluster has more links than search.maxLinks; raise that option, or select one owner with --creator-id`;
   }
   if (complete === false)
     return unusedCaveat ?? 'the search index is being built or is behind; try again, or raise --timeout';

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { adminToken, startApi } from '../../servers/testing/api-fixture.ts';
 import { runCli } from '../testing/fake-io.ts';
@@ -32,16 +31,4 @@ test('a truncated search says which links it may lack', async () => {
   const { api, run } = await start();
   vi.spyOn(api.search, 'links').mockResolvedValue(truncatedPage);
   expect((await run('link search')).err).toContain('created up to 2024-01-01');
-});
-
-test('a truncated export is a failed precondition, and is not retried', async () => {
-  const { api, run } = await start();
-  const search = vi.spyOn(api.search, 'links').mockResolvedValue(truncatedPage);
-  expect((await run('export --tag a')).exitCode).toBe(exitCodes.conflict.code);
-  expect(search).toHaveBeenCalledOnce();
-  for (const path of ['links:export?', 'clicks:export?format=csv&'])
-    expect(await api.request('GET', `/api/v1/${path}tag=a`, { token: adminToken })).toMatchObject({
-      status: 412,
-      body: { reason: 'indexTruncated', retryable: false },
-    });
 });

@@ -19,6 +19,7 @@ import { AttentionService } from '../../services/analytics/attention/attention.t
 import { ClickService } from '../../services/analytics/clicks/clicks.ts';
 import type { ClickDependencies } from '../../services/analytics/clicks/clicks.ts';
 import { newClickReader } from '../../services/analytics/clicks/query/click-reader.ts';
+import type { IndexReader } from '../../services/analytics/clicks/query/click-reader.ts';
 import { SharedReports } from '../../services/analytics/shared-reports/shared-reports.ts';
 import { Acks } from '../../services/data/acks/acks.ts';
 import { memoryCaches } from '../../services/data/caches/testing/memory-caches.ts';
@@ -158,6 +159,12 @@ interface NodeSettings {
   readonly linkPolicy?: LinkPolicy;
   readonly policy?: Partial<UserPolicy>;
   readonly publicUrl?: string;
+  readonly indexes?: Indexes | undefined;
+}
+
+interface Indexes {
+  readonly searchMaxLinks?: number;
+  readonly clicks?: IndexReader;
 }
 
 function fixedPolicyOver({ shards }: ServiceDependencies): LinkPolicy {
@@ -179,7 +186,7 @@ export function servicesOver(
   const streams = newStreamService(dependencies);
   const events = new EventService(dependencies, eventsKeepMs);
   const counts = newCountBuffer({ ...followed, metrics: noMetrics });
-  const search = memorySearch(dependencies);
+  const search = memorySearch(dependencies, settings.indexes?.searchMaxLinks);
   const seriesReader = new SeriesReader(dependencies, counts);
   const topics = new Topics(dependencies, streams);
   const links = newLinksService({ ...dependencies, search }, linkPolicy);
@@ -191,7 +198,8 @@ export function servicesOver(
     domains: new DomainService({ ...dependencies, search }, linkPolicy.destinations, settings.publicUrl),
     bans: newBanService({ ...dependencies, search, policy: linkPolicy }),
   };
-  const clicks = clickServices({ ...dependencies, links, search, reader: newClickReader(dependencies) });
+  const reader = newClickReader(dependencies, settings.indexes?.clicks);
+  const clicks = clickServices({ ...dependencies, links, search, reader });
   const scimUsers = new ScimUsers(dependencies, { ...stored, ...clicks });
   return {
     ...stored,
@@ -272,14 +280,16 @@ export async function startApi({
   eventsKeepMs,
   userOptions: policy = {},
   restartedShards: shards,
+  indexes,
   ...options
 }: Partial<ApiServerOptions> & {
   readonly hasObjectStore?: boolean;
   readonly eventsKeepMs?: number;
   readonly userOptions?: Partial<UserPolicy>;
   readonly restartedShards?: FakeShards;
+  readonly indexes?: Indexes;
 } = {}): Promise<ApiFixture> {
-  const services = fakeServices(hasObjectStore, eventsKeepMs, undefined, { policy, shards });
+  const services = fakeServices(hasObjectStore, eventsKeepMs, undefined, { policy, shards, indexes });
   const errors: unknown[] = [];
   const server = new ApiServer({
     ...services,

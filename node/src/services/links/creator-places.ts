@@ -19,6 +19,9 @@ export interface CreatorPage {
 
 type IndexedShard = Pick<ShardInfo, 'predecessors' | 'ancestors'>;
 
+/** From this level, shards can list a creator's links newest first. */
+export const newestFirstLevel = 13;
+
 const timeBytes = 8;
 const revisionBytes = 8;
 export const placeMaxBytes = timeBytes + revisionBytes + limits.codeMaxBytes;

@@ -3,6 +3,7 @@ import { compareBytes, emptyBytes } from '@shortlink/common/bytes.ts';
 import { hasTimeIndex } from '../../core/cluster/cluster-map.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import type { Link } from '../../core/links/rows/link.ts';
+import type { ReadOp } from '../../core/statemachine/reads/base/reads.ts';
 import type { QueryOptions, ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../shared/find-shard.ts';
 import { creatorPageOf, creatorRead, placeOfLink, positionOfLink } from './creator-places.ts';
@@ -18,6 +19,8 @@ export interface ListQuery {
   readonly cursor?: string | undefined;
   /** The maximum size of a page, as estimated by `responseBytes`. Undefined means no limit. */
   readonly maxBytes?: number | undefined;
+  /** Requires `newestFirstLevel`. */
+  readonly newestFirst?: boolean | undefined;
 }
 
 export interface LinkPage {
@@ -48,6 +51,7 @@ interface Source {
 interface OpenPage {
   readonly limit: number;
   readonly maxBytes: number;
+  readonly newestFirst: boolean;
   readonly links: Link[];
   bytes: number;
   isFull: boolean;
@@ -76,7 +80,7 @@ export async function listAcrossShards(
 }
 
 async function readPage(dependencies: ServiceDependencies, query: ListQuery, options: QueryOptions): Promise<LinkPage> {
-  const { creatorId, limit, maxBytes = Infinity } = query;
+  const { creatorId, limit, maxBytes = Infinity, newestFirst = false } = query;
   const cursor: ListCursor =
     query.cursor === undefined
       ? { places: new Map(), last: emptyBytes }
@@ -88,7 +92,9 @@ async function readPage(dependencies: ServiceDependencies, query: ListQuery, opt
   });
   const pageSize = Math.min(limit, Math.max(sourcePageMin, Math.ceil((2 * limit) / sources.length)));
   const refill = async (source: Source): Promise<void> => {
-    const operation = creatorRead(source.shard, creatorId, source.after, pageSize);
+    const operation: ReadOp = newestFirst
+      ? { type: 'newestLinks', creatorId, before: source.after, limit: pageSize }
+      : creatorRead(source.shard, creatorId, source.after, pageSize);
     const { links, next } = creatorPageOf((await dependencies.shards.read(source.shard.id, [operation], options))[0]);
     source.links = links;
     source.taken = 0;
@@ -96,14 +102,16 @@ async function readPage(dependencies: ServiceDependencies, query: ListQuery, opt
     // A shard can return an empty page that is not its last.
     if (needsRefill(source)) source.after = next ?? source.after;
   };
-  const page: OpenPage = { limit, maxBytes, links: [], bytes: 0, isFull: false };
+  const page: OpenPage = { limit, maxBytes, newestFirst, links: [], bytes: 0, isFull: false };
   for (let refills = 0; refills < refillsMax && !page.isFull; refills++) {
     await Promise.all(sources.filter(needsRefill).map(refill));
     mergeByTime(sources, page);
     if (sources.every(isExhausted)) return { links: page.links, cursor: undefined };
   }
   const places = new Map(sources.map(({ shard, after }) => [shard.id, after]));
-  const last = page.links.map(positionOfLink).reduce((a, b) => (compareBytes(a, b) < 0 ? b : a), cursor.last);
+  const isFurther = (a: Uint8Array, b: Uint8Array): boolean =>
+    b.length === 0 || (newestFirst ? compareBytes(a, b) < 0 : compareBytes(a, b) > 0);
+  const last = page.links.map(positionOfLink).reduce((a, b) => (isFurther(b, a) ? b : a), cursor.last);
   return { links: page.links, cursor: encodeListCursor(dependencies.sha256, creatorId, { places, last }) };
 }
 
@@ -134,7 +142,8 @@ function mergeByTime(sources: readonly Source[], page: OpenPage): void {
     let first: { readonly source: Source; readonly link: Link } | undefined;
     for (const source of sources) {
       const link = source.links[source.taken];
-      if (link !== undefined && (first === undefined || isEarlier(link, first.link))) first = { source, link };
+      if (link !== undefined && (first === undefined || isEarlier(link, first.link) !== page.newestFirst))
+        first = { source, link };
     }
     if (first === undefined) return;
     const { source, link } = first;

@@ -17,7 +17,7 @@ const ownerBytes = 4;
 export interface ListCursor {
   /** The index position up to which each shard has been listed; see `creator-places.ts`. */
   readonly places: ReadonlyMap<ShardId, Uint8Array>;
-  /** The highest position listed so far. The listing resumes here for any shard that a later split or merge creates. */
+  /** The furthest position listed so far. The listing resumes here for any shard that a later split or merge creates. */
   readonly last: Uint8Array;
 }
 

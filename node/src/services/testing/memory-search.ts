@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
+import { linkMatcher } from '../../adapters/search/link-matcher.ts';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { newIndexRouter } from '../links/search/index-router.ts';
 import { Indexer } from '../links/search/indexer.ts';
@@ -12,7 +13,7 @@ import type { ServiceDependencies } from '../shared/dependencies.ts';
  * is needed.
  */
 export function memorySearch(given: ServiceDependencies, maxLinks = 10_000): SearchService {
-  const dependencies = { ...given, historyMs: 30 * 24 * 3_600_000 };
+  const dependencies = { ...given, matcherOf: linkMatcher, historyMs: 30 * 24 * 3_600_000 };
   const { query } = new Indexer({
     ...dependencies,
     timers: new ManualClock(),

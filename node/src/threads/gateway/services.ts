@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import type { MessagePort } from 'node:worker_threads';
 import { hmacSha256 } from '../../adapters/hmac.ts';
 import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.ts';
+import { linkMatcher } from '../../adapters/search/link-matcher.ts';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
@@ -172,7 +173,7 @@ function searchService(
 ): SearchService {
   const router = config.search.enabled ? newIndexRouter(dependencies, indexes) : undefined;
   const bases = { publicUrl: config.links.publicUrl, ownHosts: policy.destinations.ownHosts };
-  return newSearchService({ ...dependencies, ...retentionOf(config.links) }, router, bases);
+  return newSearchService({ ...dependencies, ...retentionOf(config.links), matcherOf: linkMatcher }, router, bases);
 }
 
 function titlesOf({ fetchTitles, titleNetworks }: Config['links'], { destinations }: LinkPolicy): Titles | undefined {

@@ -73,7 +73,7 @@ export const linkStats = command({
       if (!omissions.has(caveat)) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
     for (const note of notesOf(stats, flags['include-imported'])) io.err(`note: ${note}`);
     if (query.creatorId !== undefined && query.currentLinks === undefined && stats.coverage?.basis === 'history')
-      io.err('note: not all current links could be read, so each click counts for the owner of its link at that time');
+      io.err('note: search is disabled, so each click counts for the owner of its link at that time');
     requireWhole(stats);
   },
 });

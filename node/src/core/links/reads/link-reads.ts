@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the reads of one link and of a creator's links.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
@@ -26,7 +27,7 @@ import {
 import { decodeLinkRow, expiredUrlOf, isBlocked, isExpired, linkIn } from '../rows/link-row.ts';
 import { deadReasons, readLink, writeLink } from '../rows/link.ts';
 import type { DeadReason } from '../rows/link.ts';
-import { listLinks, listLinksByTime } from './list-links.ts';
+import { listLinks, listLinksByTime, listNewestLinks } from './list-links.ts';
 
 export const linkRead: ReadSpec<ReadOpOf<'link'>> = {
   number: 1,
@@ -166,11 +167,8 @@ export const linksRead: ReadSpec<ReadOpOf<'links'>> = {
     writer.text(creatorId).varint(afterRevision).varint(limit);
   },
   read(reader) {
-    const creatorId = reader.text();
+    const creatorId = readCreatorId(reader);
     const afterRevision = reader.varint();
-    // Larger values do not fit in a key of the creator index.
-    if (!fitsUtf8(creatorId, limits.creatorIdMaxBytes))
-      throw new DecodeError(`creatorId must have at most ${limits.creatorIdMaxBytes} bytes`);
     if (afterRevision === Number.MAX_SAFE_INTEGER) throw new DecodeError('there is no revision after 2^53 - 1');
     return { type: 'links', creatorId, afterRevision, limit: readPositive(reader, 'limit') };
   },
@@ -191,14 +189,31 @@ export const linksByTimeRead: ReadSpec<ReadOpOf<'linksByTime'>> = {
   number: 52,
   write: (writer, { creatorId, after, limit }) => void writer.text(creatorId).bytes(after).varint(limit),
   read(reader) {
-    const creatorId = reader.text();
-    if (!fitsUtf8(creatorId, limits.creatorIdMaxBytes))
-      throw new DecodeError(`creatorId must have at most ${limits.creatorIdMaxBytes} bytes`);
+    const creatorId = readCreatorId(reader);
     return { type: 'linksByTime', creatorId, after: reader.bytes(), limit: readPositive(reader, 'limit') };
   },
   revealedLink: () => 'any',
   execute: (operation, tiers, { state }) => listLinksByTime(tiers, operation, state.timeMs),
 };
+
+export const newestLinksRead: ReadSpec<ReadOpOf<'newestLinks'>> = {
+  number: 74,
+  write: (writer, { creatorId, before, limit }) => void writer.text(creatorId).bytes(before).varint(limit),
+  read(reader) {
+    const creatorId = readCreatorId(reader);
+    return { type: 'newestLinks', creatorId, before: reader.bytes(), limit: readPositive(reader, 'limit') };
+  },
+  revealedLink: () => 'any',
+  execute: (operation, tiers, { state }) => listNewestLinks(tiers, operation, state.timeMs),
+};
+
+/** A longer ID does not fit in a key of the creator index. */
+function readCreatorId(reader: ByteReader): string {
+  const creatorId = reader.text();
+  if (!fitsUtf8(creatorId, limits.creatorIdMaxBytes))
+    throw new DecodeError(`creatorId must have at most ${limits.creatorIdMaxBytes} bytes`);
+  return creatorId;
+}
 
 export const linksByTimeResult: ResultSpec<ReadResultOf<'linksByTime'>> = {
   number: 53,

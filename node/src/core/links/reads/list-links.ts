@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
-import { keyAfter, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
+import { emptyBytes, keyAfter, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ReadOpOf, ReadResultOf } from '../../statemachine/reads/base/reads.ts';
 import { getRows, scanRows } from '../../statemachine/reads/base/tiers.ts';
@@ -24,6 +24,15 @@ const indexPageMaxBytes = limits.rangePageMaxBytes;
 interface IndexEntry {
   readonly key: Uint8Array;
   readonly code: string;
+}
+
+interface PageQuery {
+  readonly creatorId: string;
+  readonly gte: Uint8Array;
+  /** Defaults to the end of the creator's entries. */
+  readonly lt?: Uint8Array | undefined;
+  readonly reverse?: boolean;
+  readonly limit: number;
 }
 
 /** Returns one page of a creator's links in the order of their create revisions. */
@@ -52,18 +61,31 @@ export function listLinksByTime(
   return { kind: 'linksByTime', links, next: last?.subarray(1 + creator.length) };
 }
 
+/** Returns one page of a creator's links, newest first. In both forms of the index, the position follows the creator. */
+export function listNewestLinks(
+  tiers: Tiers,
+  { creatorId, before, limit }: ReadOpOf<'newestLinks'>,
+  timeMs: number,
+): ReadResultOf<'linksByTime'> {
+  const creator = utf8(creatorId);
+  const gte = creatorTimeSuffix(creator, emptyBytes);
+  const lt = before.length === 0 ? undefined : creatorTimeSuffix(creator, before);
+  const { links, last } = readPage(tiers, { creatorId, gte, lt, reverse: true, limit }, timeMs);
+  return { kind: 'linksByTime', links, next: last?.subarray(gte.length) };
+}
+
 /**
  * Reads at most `limit` index rows. Some index rows may be stale, so a page may contain fewer than `limit` links, or
  * none, even if more pages follow. The next page starts after the index key `last`.
  */
 function readPage(
   tiers: Tiers,
-  { creatorId, gte, limit }: { readonly creatorId: string; readonly gte: Uint8Array; readonly limit: number },
+  { creatorId, gte, lt: end, reverse = false, limit }: PageQuery,
   timeMs: number,
 ): { readonly links: readonly Link[]; readonly last: Uint8Array | undefined } {
-  const lt = defined(prefixEnd(gte.subarray(0, 1 + (gte[0] ?? 0))), 'end of a creator');
+  const lt = end ?? defined(prefixEnd(gte.subarray(0, 1 + (gte[0] ?? 0))), 'end of a creator');
   const size = { limit: Math.min(limit, limits.listMaxLinks), maxBytes: indexPageMaxBytes };
-  const page = scanRows(tiers, namespaces.linkByCreator, { gte, lt, ...size });
+  const page = scanRows(tiers, namespaces.linkByCreator, { gte, lt, reverse, ...size });
 
   const links: Link[] = [];
   let last: Uint8Array | undefined;

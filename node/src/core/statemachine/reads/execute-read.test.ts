@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { encodeIndexRow } from '../rows/index-row.ts';
 import { creatorIndexSuffix, expiryIndexSuffix, generationKey, namespaces } from '../rows/keys.ts';
 import type { Namespace } from '../rows/keys.ts';
+import { initialShardState } from '../state/shard-state.ts';
 import { createLink, deleteLink, kvDelete, kvPut, linkOf, updateLink } from '../testing/commands.ts';
 import { retireOldest } from '../testing/lifecycle.ts';
 import { TestShard } from '../testing/test-shard.ts';
@@ -117,6 +118,21 @@ describe('listing the links of a creator', () => {
     shard.seal();
     shard.applyAll(deleteLink('b'), updateLink('a', { disabled: true }), createLink('d'));
     expect(list(shard)).toEqual({ codes: ['a', 'c', 'd'], next: undefined });
+  });
+
+  it.each([false, true])('lists the newest links first (index by time: %s)', (hasTimeIndex) => {
+    const shard = new TestShard(1, { ...initialShardState(), hasTimeIndex });
+    shard.applyAll(createLink('z'), createLink('b'), createLink('x', { creatorId: 'adb' }), createLink('c'));
+    shard.seal();
+    shard.applyAll(deleteLink('b'), createLink('y', { creatorId: 'ad' }), createLink('a'));
+    const codes: string[] = [];
+    for (let before: Uint8Array | undefined = new Uint8Array(); before !== undefined;) {
+      const page = shard.read({ type: 'newestLinks', creatorId: 'ada', before, limit: 1 });
+      if (page.kind !== 'linksByTime') throw new Error(page.kind);
+      codes.push(...page.links.map(({ code }) => code));
+      before = page.next;
+    }
+    expect(codes).toEqual(['a', 'c', 'z']);
   });
 
   it('lists a reused code only once', () => {

@@ -15,6 +15,7 @@ import {
   linksResult,
   linkRedirectRead,
   linkVisitRead,
+  newestLinksRead,
 } from '../../links/reads/link-reads.ts';
 import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
 import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './base/reads.ts';
@@ -41,6 +42,7 @@ const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   linkBlock: linkBlockRead,
   links: linksRead,
   linksByTime: linksByTimeRead,
+  newestLinks: newestLinksRead,
   linkRange: linkRangeRead,
   kvGet: kvGetRead,
   kvRange: kvRangeRead,

@@ -263,6 +263,7 @@ export const readOp: fc.Arbitrary<ReadOp> = fc.oneof(
   fc.record({ type: fc.constant('linkRedirect' as const), code }),
   fc.record({ type: fc.constant('linkBlock' as const), code }),
   fc.record({ type: fc.constant('links' as const), creatorId: text, afterRevision: revision, limit: positive }),
+  fc.record({ type: fc.constant('newestLinks' as const), creatorId: text, before: bytes(0, 30), limit: positive }),
   fc.record({ type: fc.constant('linkRange' as const), after: code, limit: positive }),
   fc.record({ type: fc.constant('kvGet' as const), key: bytes(0, 30) }),
   fc.record({ type: fc.constant('lifecycle' as const), knownVersion: number }),

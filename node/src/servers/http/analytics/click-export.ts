@@ -55,7 +55,7 @@ export async function exportPieces(
   const read = async (after: string | undefined) => {
     const json = await exportPage(request, after);
     // A file has no place for a caveat, and must not look complete if it is not.
-    if (json.caveats.includes('linksOmitted')) throw incompleteExport(json.truncated, 'use format=json');
+    if (json.caveats.includes('linksOmitted')) throw incompleteExport('use format=json');
     return { text: linesOf('links' in json ? json.links : json.combinations), nextCursor: json.nextCursor };
   };
   let page = await read(cursor);

@@ -26,7 +26,7 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
       const isCsv =
         format === undefined ? /^text\/csv\b/i.test(context.message.headers.accept ?? '') : format === 'csv';
       if (!isCsv) return stats;
-      if (stats.caveats.includes('linksOmitted')) throw incompleteExport(undefined, 'use format=json');
+      if (stats.caveats.includes('linksOmitted')) throw incompleteExport('use format=json');
       warnIfHeld(context, stats.clicksHeld);
       for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
       return new JsonText(clickCsv(stats, omitSelection === true ? undefined : query));

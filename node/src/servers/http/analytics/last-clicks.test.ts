@@ -171,6 +171,7 @@ test('new, scheduled and requested links are omitted, or marked on request', asy
 
 test('no link is unused while its aliases are unknown', async () => {
   const { node, unused } = await withClicks();
+  node.shards.aliasRecordRebuilds = undefined;
   using _ = vi.spyOn(node.search, 'aliasesOf').mockResolvedValue({ links: [], complete: false });
   expect(await unused('2030-03-01')).toEqual(['', false]);
 });

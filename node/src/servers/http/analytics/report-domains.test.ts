@@ -199,7 +199,7 @@ test('the domains of a selection omit blocked and deleted links, and start with 
     { name: bank, links: 1 },
   ];
   for (const query of [{ tag: ' Advent' }, { utmCampaign: 'ADVENT' }, { creatorId: 'ann' }])
-    expect(await admin.listReportDomains(query)).toEqual({ domains, canLimit: true });
+    expect(await admin.listReportDomains(query)).toEqual({ domains, complete: true, canLimit: true });
 });
 
 test('each domain has its own maximum number of reports', async () => {

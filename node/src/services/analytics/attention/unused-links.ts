@@ -11,7 +11,9 @@ import type { Link } from '../../../core/links/rows/link.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import { whyClicksAreHeld } from '../../admin/cluster/cluster-health.ts';
 import { NodeReachability } from '../../data/series/node-reachability.ts';
+import { findInRecords } from '../../links/aliases/affected-aliases.ts';
 import { pageMaxBytes, responseBytes } from '../../links/response-size.ts';
+import { withStatus } from '../../links/search/read-links.ts';
 import type { FoundLink, SearchOptions, SearchPage, SearchQuery } from '../../links/search/search.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
@@ -176,7 +178,7 @@ async function judge(
 ): Promise<(candidate: Link, omitNew: boolean) => Use | undefined> {
   const targets = candidates.filter(({ url }) => !isAliasUrl(url));
   const codes = targets.map(({ code }) => code);
-  const aliases = await context.search.aliasesOf(codes, options);
+  const aliases = await aliasesOf(context, codes, options);
   if (!aliases.complete) return () => 'unknown';
   const all = [...targets, ...aliases.links];
   const { visited, undated, requested } = await readUse(context, all, startOfQuarter(sinceMs), options);
@@ -193,6 +195,17 @@ async function judge(
     const warning = warnings.find(([, some]) => some.has(code))?.[0];
     return undated.has(code) && (warning === undefined || !omitNew) ? 'undated' : warning;
   };
+}
+
+/** Until all aliases are recorded, as after an upgrade, the search index may know them all. */
+async function aliasesOf(
+  context: AttentionContext,
+  codes: readonly string[],
+  { deadlineMs }: SearchOptions,
+): Promise<Pick<SearchPage, 'links' | 'complete'>> {
+  const { links, gap } = await findInRecords(context, codes, { deadlineMs });
+  if (gap !== undefined) return context.search.aliasesOf(codes, { deadlineMs });
+  return { links: await withStatus(context, links, linearizable({ deadlineMs })), complete: true };
 }
 
 function finalCodesOf(links: readonly Link[]): ReadonlySet<string> {

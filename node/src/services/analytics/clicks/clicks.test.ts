@@ -209,7 +209,9 @@ test('reports the top links as incomplete only if a link that was not read could
   const { clicks, visit } = await imported({ visitedLinks: 4 });
   await visit('z11', 500);
   expect((await clicks.stats({ ...day, top: 1 }, options)).caveats).toEqual([]);
-  expect((await clicks.stats({ ...day, top: 1, creatorId: 'ann' }, options)).caveats).toEqual(['topLinksIncomplete']);
+  expect((await clicks.stats({ ...day, top: 1, creatorId: 'ann', currentLinks: false }, options)).caveats).toEqual([
+    'topLinksIncomplete',
+  ]);
   expect((await clicks.stats({ ...day, top: 2 }, options)).caveats).toEqual(['topLinksIncomplete']);
 });
 
@@ -263,7 +265,36 @@ test('beyond search.maxLinks, the figures and exports of a tag, campaign or owne
     expect(await clicks.exportLinks(query, undefined, options)).toMatchObject({ rows: [{ clicks: 5 }], caveats: [] });
   }
   expect(await clicks.stats(day, options)).toMatchObject({ topLinks: { length: 3 }, caveats: ['importsOmitted'] });
-  expect(await clicks.exportLinks(day, undefined, options)).toMatchObject({ truncated: true });
+});
+
+test.each([
+  ['the cluster', {}],
+  ['an owner', { creatorId: 'ann', currentLinks: true }],
+])('an export of %s has every link once, even if the search index overflows meanwhile', async (_, selector) => {
+  const { clicks, add, visit } = setUp({ maxLinks: 600 });
+  const codes = times(600, (i) => `${i % 2 === 0 ? 'a' : 'z'}${i}`);
+  await add(codes.map((code) => ({ code })));
+  await visit('a0', 5);
+  let page = await clicks.exportLinks({ ...day, ...selector }, undefined, options);
+  const rows = [...page.rows];
+  await add(times(50, (i) => ({ code: `new${i}`, creatorId: 'bob' })));
+  while (page.nextCursor !== undefined) {
+    page = await clicks.exportLinks({ ...day, ...selector }, page.nextCursor, options);
+    expect(page.caveats).toEqual([]);
+    rows.push(...page.rows);
+  }
+  expect(rows.map(({ link }) => link.code).toSorted()).toEqual(codes.toSorted());
+  expect(rows.filter((row) => row.clicks > 0)).toMatchObject([{ link: { code: 'a0' }, clicks: 5 }]);
+});
+
+test("an owner's report keeps its meaning if links are omitted or time runs out", async () => {
+  const { clicks, search } = await imported({ visitedLinks: 4 });
+  const query = { interval: 'day', creatorId: 'ann' } as const;
+  expect(await clicks.stats(query, options)).toMatchObject({ coverage: { basis: 'links' }, caveats: ['linksOmitted'] });
+  vi.spyOn(search, 'summarize').mockRejectedValueOnce(new ServiceError('timeout', 'deadline exceeded'));
+  await expect(clicks.stats(query, options)).rejects.toMatchObject({ kind: 'timeout' });
+  vi.spyOn(search, 'summarize').mockRejectedValueOnce(new ServiceError('searchDisabled', 'search is disabled'));
+  expect((await clicks.stats(query, options)).coverage.basis).toBe('history');
 });
 
 test('adds a caveat if the current period exceeds the retention, and omits a previous period that exceeds it', async () => {

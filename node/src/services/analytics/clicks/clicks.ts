@@ -141,15 +141,15 @@ export class ClickService {
 
   /**
    * By default, an owner's statistics cover the links that they have now, so that they agree with their list after a
-   * transfer. The owner's own series is the fallback if not all of those links can be read.
+   * transfer. That needs search, so a node on which it is disabled reports the owner's own series.
    */
   async stats(query: ClickQuery, options: ClickOptions): Promise<ClickStats> {
     if (query.currentLinks !== undefined || !coversAllClicks(query) || isWholeCluster(query, options))
       return this.#stats(query, options);
-    const first = shortened(this.#dependencies.clock, options, { share: 3 / 4 });
-    const current = await this.#stats({ ...query, currentLinks: true }, first).catch(asServiceError);
-    const isWhole = !(current instanceof ServiceError) && !current.caveats.includes('linksOmitted');
-    return isWhole ? current : this.#stats(query, options);
+    return this.#stats({ ...query, currentLinks: true }, options).catch(async (error: unknown) => {
+      if (asServiceError(error).kind !== 'searchDisabled') throw error;
+      return this.#stats(query, options);
+    });
   }
 
   async #stats(query: ClickQuery, options: ClickOptions): Promise<ClickStats> {

@@ -86,18 +86,19 @@ export async function linksByDomain(
   dependencies: SelectionDependencies,
   selection: Selection,
   options: ClickOptions,
-): Promise<readonly DomainLinks[]> {
+): Promise<{ readonly domains: readonly DomainLinks[]; readonly complete: boolean }> {
   const likeliest = (await firstDomain(dependencies, selection, options)) ?? defaultDomain;
   const candidates = new Set([likeliest, ...knownDomains(dependencies)]);
   const found: DomainLinks[] = [];
-  let remaining = await countLinks(dependencies, selection, options);
+  const { summary, complete } = await summarizeLinks(withoutBlocked(dependencies), selectorOf(selection), {}, options);
+  let remaining = summary.links;
   for (const name of candidates) {
     if (remaining <= 0) break;
     const links = await countLinks(dependencies, { ...selection, domain: name }, options);
     if (links > 0) found.push({ name, links });
     remaining -= links;
   }
-  return found.toSorted((a, b) => b.links - a.links);
+  return { domains: found.toSorted((a, b) => b.links - a.links), complete };
 }
 
 /** Includes the removed domains, which keep their links. */

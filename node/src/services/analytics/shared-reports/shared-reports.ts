@@ -292,17 +292,22 @@ export class SharedReports {
   async domainsOf(
     { creatorId, ...subject }: Omit<Selection, 'code' | 'domain'>,
     { deadlineMs, ifCreator }: Options,
-  ): Promise<{ readonly domains: readonly DomainLinks[]; readonly defaultLimit: string | undefined }> {
+  ): Promise<{
+    readonly domains: readonly DomainLinks[];
+    readonly defaultLimit: string | undefined;
+    readonly complete: boolean;
+  }> {
     const selection = { ...normalized(subject), creatorId };
-    const domains = await linksByDomain(this.#dependencies, selection, { deadlineMs, ifCreator });
-    return { domains, defaultLimit: defaultLimit(this.#dependencies, domains) };
+    const { domains, complete } = await linksByDomain(this.#dependencies, selection, { deadlineMs, ifCreator });
+    return { domains, defaultLimit: defaultLimit(this.#dependencies, domains), complete };
   }
 
   /** A report also covers links that match later, which on another domain may be those of another client. */
   async #defaultLimit(selection: Selection, options: CallOptions): Promise<string> {
     const dependencies = this.#dependencies;
     // With one domain, the result does not depend on search.
-    const found = knownDomains(dependencies).size === 1 ? [] : await linksByDomain(dependencies, selection, options);
+    const found =
+      knownDomains(dependencies).size === 1 ? [] : (await linksByDomain(dependencies, selection, options)).domains;
     const limit = defaultLimit(dependencies, found);
     if (limit !== undefined) return limit;
     const names = found.map(({ name }) => name).join(', ');

@@ -68,7 +68,8 @@ export async function aliasNames(
   }
 }
 
-async function findInRecords(
+/** Returns the aliases that are live or have a fallback URL. @throws ServiceError */
+export async function findInRecords(
   dependencies: AliasDependencies,
   codes: readonly string[],
   options: CallOptions,

@@ -119,7 +119,7 @@ function ownedBy(creatorId: string, { entries, next }: ExportPage): ExportPage {
 
 /**
  * Exports one page of the links that match a filter. The shards can select by creator and domain, which also finds the
- * tombstones that the search index lacks. Any other filter is a search, and fails if the index could omit links.
+ * tombstones that the search index lacks. Any other filter is a search.
  */
 export async function exportMatches(
   dependencies: CreateContext,
@@ -146,8 +146,8 @@ export async function exportMatches(
     return { entries, next: page.next && listPrefix + page.next };
   }
   const read = async (limit: number): Promise<ExportPage> => {
-    const { links, nextCursor, complete, truncated } = await search.links({ ...query, statuses, limit }, options);
-    if (!complete) throw incompleteExport(truncated, 'export without a filter');
+    const { links, nextCursor, complete } = await search.links({ ...query, statuses, limit, anyOrder: true }, options);
+    if (!complete) throw incompleteExport('export without a filter');
     const entries = links.map((link) => ({ code: link.code, link: link.removedAtMs === undefined ? link : undefined }));
     return { entries, next: nextCursor };
   };

@@ -12,9 +12,8 @@ import { fromBase64Url, toBase64Url } from '../../shared/base64url.ts';
 import type { QueryOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
 import { checkCreatorId, checkLimit } from '../fields/link-fields.ts';
-import type { OwnerRestriction } from '../fields/link-fields.ts';
+import type { LinkPolicy, OwnerRestriction } from '../fields/link-fields.ts';
 import { ownerFilter } from '../fields/owner-filter.ts';
-import type { CreateContext } from '../write/new-links.ts';
 
 export interface TrashQuery {
   /** If undefined, the links of all creators are listed. */
@@ -39,7 +38,7 @@ const readMinLinks = 50;
 const timeBytes = 8;
 
 export async function listTrash(
-  context: CreateContext,
+  context: ServiceDependencies & { readonly policy: Pick<LinkPolicy, 'historyMs'> },
   query: TrashQuery,
   options: QueryOptions & OwnerRestriction,
 ): Promise<TrashPage> {

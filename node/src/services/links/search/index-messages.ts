@@ -124,7 +124,7 @@ export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
   truncatedAtMs: isOptional(isCount),
 });
 
-export function encodeIndexMessage(message: IndexRequest | IndexResponse | SearchHit | TagCount): Uint8Array {
+export function encodeIndexMessage(message: IndexRequest | IndexResponse | TagCount): Uint8Array {
   return utf8(JSON.stringify(message));
 }
 

@@ -2,7 +2,6 @@
 // Owns a node's search index: keeps it current, serves queries, and rebuilds it if it is corrupt.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { isLive } from '@shortlink/common/links/link-status.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { CancelTimer, Timers } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
@@ -12,7 +11,7 @@ import { retryMoved } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { ClickRanking } from './click-ranking.ts';
 import type { RankingKind } from './click-ranking.ts';
-import { readEvictedLinks, truncationMs } from './evicted-links.ts';
+import { mayLackLinks, readEvictedLinks, truncationMs } from './evicted-links.ts';
 import type { EvictedLinks } from './evicted-links.ts';
 import { FeedRunner } from './feed-runner.ts';
 import { decodeIndexMessage, encodeIndexMessage, isIndexRequest } from './index-messages.ts';
@@ -97,8 +96,7 @@ export class Indexer {
     // Missing clicks only add candidates to this filter, and the caller checks each of them.
     else if (request.filter.unusedSinceMs !== undefined && this.#open === open)
       await this.#rank(index, 'lastClick', waitMs / 2);
-    const mayLackLinks = truncationMs(index, request) !== undefined;
-    const evicted = mayLackLinks
+    const evicted = mayLackLinks(index, request)
       ? await retryMoved(async () => readEvictedLinks({ ...this.#dependencies, index }, request, reading)).catch(
           asServiceError,
         )
@@ -205,10 +203,9 @@ export class Indexer {
 type Results = Omit<IndexResponse, 'complete'>;
 
 function resultsWith({ index }: OpenIndex, request: IndexRequest, evicted: EvictedLinks | undefined): Results {
-  const { links = [], clicks = [], isComplete = false } = evicted ?? {};
-  const lacksRemoved = index.isTrashFull && request.filter.statuses?.every(isLive) === false;
-  const truncatedAtMs = isComplete ? undefined : truncationMs(index, request);
-  const truncated = lacksRemoved || truncatedAtMs !== undefined || undefined;
+  const { links = [], clicks = [] } = evicted ?? {};
+  const truncatedAtMs = truncationMs(index, request);
+  const truncated = mayLackLinks(index, request) || undefined;
   return index.including(links, () => {
     if (clicks.length > 0) index.setClicks(clicks);
     return { ...resultsOf(index, request), truncated, truncatedAtMs };

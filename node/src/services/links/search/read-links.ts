@@ -2,6 +2,7 @@
 // Reads many links by code, in batches per shard, and determines their status.
 import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
 import { isRemoval } from '../../../core/links/rows/link-history.ts';
+import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { IndexedLink } from '../../../ports/search-index.ts';
@@ -72,10 +73,11 @@ function statusOf(link: Link, used: number | undefined, nowMs: number): LinkStat
 
 /** Returns the last version of each deleted or expired link that is still kept. @throws ServiceError */
 export async function readRemoved(
-  { shards, clock, ...retention }: LinkSource,
+  source: LinkSource,
   codes: readonly string[],
   options: ReadOptions,
 ): Promise<readonly LinkState[]> {
+  const { shards } = source;
   const map = currentMap(shards);
   const links: LinkState[] = [];
   for (const [shard, own] of Map.groupBy(codes, (code) => shardOfCode(map, code))) {
@@ -83,16 +85,20 @@ export async function readRemoved(
     for (let i = 0; i < own.length; i += historiesPerRead) {
       for (const result of await shards.read(shard, operations.slice(i, i + historiesPerRead), options)) {
         const latest = result.kind === 'linkHistory' ? result.versions[0] : undefined;
-        if (latest === undefined) continue;
-        const { link, action, timeMs, actor } = latest;
-        // The shard can still have a link whose retention has ended.
-        const statusUntilMs = keptUntilMs(retention, latest);
-        if (isRemoval(action) && (statusUntilMs ?? Infinity) > clock.nowMs())
-          links.push({ ...link, status: action, statusUntilMs, removedAtMs: timeMs, removedBy: actor });
+        const link = latest && keptLink(source, latest);
+        if (link !== undefined) links.push(link);
       }
     }
   }
   return links;
+}
+
+/** Returns undefined unless the version is a removal. The shard can still have a link whose retention has ended. */
+export function keptLink(source: LinkSource, version: LinkVersion): LinkState | undefined {
+  const { link, action, timeMs, actor } = version;
+  const statusUntilMs = keptUntilMs(source, version);
+  if (!isRemoval(action) || (statusUntilMs ?? Infinity) <= source.clock.nowMs()) return undefined;
+  return { ...link, status: action, statusUntilMs, removedAtMs: timeMs, removedBy: actor };
 }
 
 async function readLive(

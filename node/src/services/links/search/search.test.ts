@@ -4,6 +4,7 @@ import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { isUnusableIndex } from '../../../adapters/search/index-errors.ts';
+import { linkMatcher } from '../../../adapters/search/link-matcher.ts';
 import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
 import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
 import type { NewLink } from '../fields/link-fields.ts';
@@ -21,7 +22,7 @@ const historyMs = 30 * 24 * 3_600_000;
 
 function setUp(maxLinks = 10_000) {
   const shards = new FakeShards(['m']);
-  const dependencies = { ...fakeDependencies(shards), historyMs };
+  const dependencies = { ...fakeDependencies(shards), historyMs, matcherOf: linkMatcher };
   const time = new ManualClock();
   const storage = {
     open: vi.fn<(source: string) => SqliteIndex>((source) => new SqliteIndex(':memory:', source, maxLinks)),

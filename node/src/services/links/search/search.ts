@@ -1,30 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 // The search service, which finds links and counts tags for the APIs. A query goes to a local or remote index, which
 // returns only references to matching links. The links are then read from their shards, so results reflect the current
-// data even if the index is behind.
+// data even if the index is behind. whole-answers.ts completes the answers of an index that lacks links.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { defaultDomain, hostsOf, splitCode } from '@shortlink/common/links/domains.ts';
 import { aliasUrl, isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import { isLive, linkStatuses, liveStatuses } from '@shortlink/common/links/link-status.ts';
-import type { LinkFilter, LinkSummary, SearchHit, SummaryFilter } from '../../../ports/search-index.ts';
+import type { LinkFilter, LinkMatcher, LinkSummary, SearchHit, SummaryFilter } from '../../../ports/search-index.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import { fromBase64Url, toBase64Url } from '../../shared/base64url.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { checkHost, domainNotConfigured } from '../fields/link-domains.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import { tagFilter, urlFilter } from '../fields/link-filters.ts';
 import { ownerFilter } from '../fields/owner-filter.ts';
 import { responseBytes, pageMaxBytes } from '../response-size.ts';
-import { decodeIndexMessage, encodeIndexMessage, isHit } from './index-messages.ts';
 import type { IndexRequest, IndexResponse } from './index-messages.ts';
 import type { IndexRouter } from './index-router.ts';
+import type { ShardQuery } from './owner-batches.ts';
 import { linksPerRead, readLinks } from './read-links.ts';
 import type { LinkSource, LinkState } from './read-links.ts';
+import { decodeSearchCursor, encodeSearchCursor } from './search-cursor.ts';
 import { withCodes } from './short-urls.ts';
 import type { ShortUrlBases } from './short-urls.ts';
 import { readCreatorPage, readTagPage } from './tag-pages.ts';
 import type { CreatorPage, TagPage, TagQuery } from './tag-pages.ts';
+import { wholePage, wholeTotals } from './whole-answers.ts';
+import type { HitPage } from './whole-answers.ts';
 
 export interface SearchFilter extends LinkFilter {
   /** If true, `domain` is not resolved as a host. The name of a removed domain can become a host of another one. */
@@ -38,6 +40,11 @@ export interface SearchQuery extends SearchFilter {
   readonly byRelevance?: boolean | undefined;
   readonly byLastClick?: boolean | undefined;
   readonly oldestFirst?: boolean | undefined;
+  /**
+   * If true, the caller needs every match, but no order. The shards then supply what the index lacks, even if that takes
+   * a scan of all links, in which many pages may be empty.
+   */
+  readonly anyOrder?: boolean | undefined;
   readonly includeTotal?: boolean | undefined;
   /** Matches that the caller already has. They count towards `limit`, but are neither read nor returned. */
   readonly knownCodes?: ReadonlySet<string> | undefined;
@@ -57,7 +64,7 @@ export type FoundLink = LinkState & Pick<SearchHit, 'clicks'> & { readonly curso
 export interface SearchPage {
   readonly links: readonly FoundLink[];
   readonly nextCursor: string | undefined;
-  /** The number of matches on all pages, up to `limits.searchMaxTotal`, if it was requested. */
+  /** The number of matches on all pages, up to `limits.searchMaxTotal`, if it was requested and could be counted. */
   readonly total?: number | undefined;
   /** False if the index is being built, is behind a shard, or has reached its size limit. */
   readonly complete: boolean;
@@ -97,44 +104,57 @@ export interface SearchService {
   creators(query: Pick<SearchQuery, 'statuses' | 'limit' | 'cursor'>, options: SearchOptions): Promise<CreatorPage>;
 }
 
+export interface SearchDependencies extends ServiceDependencies, LinkSource {
+  readonly matcherOf: (filter: LinkFilter & SummaryFilter) => LinkMatcher;
+}
+
+const noAnswer: IndexResponse = { hits: [], tags: [], complete: false };
+
 /** `router` is undefined if search is disabled. */
 export function newSearchService(
-  dependencies: ServiceDependencies & LinkSource,
+  dependencies: SearchDependencies,
   router: IndexRouter | undefined,
   bases: ShortUrlBases = { publicUrl: '', ownHosts: new Set() },
 ): SearchService {
   const queryIndex = async (request: IndexRequest, options: SearchOptions): Promise<IndexResponse> => {
     if (router === undefined)
       throw new ServiceError('searchDisabled', 'search is disabled on this node; set search.enabled to true');
-    const creatorId = ownerFilter(request.filter.creatorId, options);
-    if (creatorId) checkCreatorId(creatorId);
-    return router({ ...request, filter: { ...request.filter, creatorId } }, options);
+    return router(confined(request, options), options);
   };
   const storedFilter = filterConverter(dependencies, queryIndex, bases);
+  const queryOf = (given: IndexRequest, options: SearchOptions): ShardQuery => {
+    const request = confined(given, options);
+    return {
+      source: dependencies,
+      request,
+      matcher: dependencies.matcherOf({ ...request.filter, ...request.summarize }),
+      queryIndex: async (one) => queryIndex(one, options),
+      options: { consistency: 'linearizable', deadlineMs: options.deadlineMs },
+    };
+  };
+  const totals = async (request: IndexRequest, options: SearchOptions) => wholeTotals(queryOf(request, options));
   return {
-    links: async ({ limit, cursor, includeTotal, knownCodes, withCursors, ...query }, options) => {
-      const { byClicks, byLastClick, byRelevance, oldestFirst, ...fields } = query;
+    links: async ({ limit, cursor, includeTotal, knownCodes, withCursors, anyOrder = false, ...given }, options) => {
+      const { byClicks, byLastClick, byRelevance, oldestFirst, ...fields } = given;
       const filter = await storedFilter(fields, options);
-      const after = cursor === undefined ? undefined : hitOfCursor(cursor, { byClicks, byLastClick });
       const countUpTo = includeTotal === true ? limits.searchMaxTotal : undefined;
-      const { hits, total, complete, truncated, truncatedAtMs } = await queryIndex(
-        { type: 'links', filter, byClicks, byLastClick, byRelevance, oldestFirst, countUpTo, after, limit: limit + 1 },
-        options,
+      const order = { byClicks, byLastClick, byRelevance, oldestFirst };
+      const query = queryOf({ type: 'links', filter, ...order, countUpTo, limit }, options);
+      const after = cursor === undefined ? {} : decodeSearchCursor(cursor, query.request, anyOrder);
+      const { matches, next, ...page } = await wholePage(
+        anyOrder && router === undefined ? { ...query, queryIndex: async () => noAnswer } : query,
+        after,
+        anyOrder,
       );
-      const { links, last } = await readHits(
-        dependencies,
-        hits.slice(0, limit),
-        { statuses: fields.statuses, knownCodes, withCursors },
-        options,
-      );
-      const hasMore = last !== undefined && last !== hits.at(-1);
-      const nextCursor = hasMore ? cursorOfHit(last) : undefined;
-      return { links, nextCursor, total, complete, truncated, truncatedAtMs };
+      const reading = { statuses: fields.statuses, knownCodes, withCursors };
+      const { links, last } = await readHits(dependencies, matches, reading, options);
+      const end = last === matches.at(-1) ? next : last?.next;
+      return { ...page, links, nextCursor: end && encodeSearchCursor(end) };
     },
     summarize: async ({ anyTags, absentUtm, excludeBlocked, byClicks, ...fields }, options) => {
       const filter = await storedFilter(fields, options);
       const summarize = { anyTags, absentUtm, excludeBlocked };
-      const { summary, complete } = await queryIndex({ type: 'links', filter, summarize, byClicks, limit: 1 }, options);
+      const { summary, complete } = await totals({ type: 'links', filter, summarize, byClicks, limit: 1 }, options);
       return { summary: summary ?? { links: 0, imported: 0 }, filter, excludeBlocked, complete };
     },
     byCodes: async (codes, { ifCreator, deadlineMs }) => {
@@ -146,10 +166,17 @@ export function newSearchService(
     aliasesOf: async (codes, { deadlineMs }) => findAliases(dependencies, queryIndex, codes, { deadlineMs }),
     similarCodes: async (similarTo, limit, { deadlineMs }) =>
       (await queryIndex({ type: 'links', filter: {}, similarTo, limit }, { deadlineMs })).codes ?? [],
-    tags: async (query, options) => readTagPage(async (request) => queryIndex(request, options), query),
+    tags: async (query, options) => readTagPage(async (request) => totals(request, options), query),
     creators: async ({ statuses = liveStatuses, ...page }, options) =>
-      readCreatorPage(async (request) => queryIndex(request, options), { statuses, ...page }),
+      readCreatorPage(async (request) => totals(request, options), { statuses, ...page }),
   };
+}
+
+/** Limits a request to the links that the caller may see. */
+function confined(request: IndexRequest, options: SearchOptions): IndexRequest {
+  const creatorId = ownerFilter(request.filter.creatorId, options);
+  if (creatorId) checkCreatorId(creatorId);
+  return { ...request, filter: { ...request.filter, creatorId } };
 }
 
 async function findAliases(
@@ -213,42 +240,28 @@ function filterConverter(
  */
 async function readHits(
   source: LinkSource,
-  hits: readonly SearchHit[],
+  hits: HitPage['matches'],
   { statuses = liveStatuses, knownCodes, withCursors }: Pick<SearchQuery, 'statuses' | 'knownCodes' | 'withCursors'>,
   options: SearchOptions,
-): Promise<{ readonly links: readonly FoundLink[]; readonly last: SearchHit | undefined }> {
+): Promise<{ readonly links: readonly FoundLink[]; readonly last: HitPage['matches'][number] | undefined }> {
   const links: FoundLink[] = [];
   const withRemoved = !statuses.every(isLive);
   let bytes = 0;
   for (let i = 0; i < hits.length; i += linksPerRead) {
     const { ifCreator, deadlineMs } = options;
-    const batch = hits.slice(i, i + linksPerRead).filter(({ code }) => knownCodes?.has(code) !== true);
-    const codes = batch.map(({ code }) => code);
+    const batch = hits.slice(i, i + linksPerRead).filter(({ hit }) => knownCodes?.has(hit.code) !== true);
+    const codes = batch.map(({ hit }) => hit.code);
     const current = await readLinks(source, codes, { consistency: 'linearizable', deadlineMs }, withRemoved);
-    for (const hit of batch) {
+    for (const match of batch) {
+      const { hit } = match;
       const link = current.get(hit.code);
       if (link?.createRevision !== hit.createRevision || (ifCreator ?? link.creatorId) !== link.creatorId) continue;
       if (!statuses.includes(link.status)) continue;
       const found = hit.clicks === undefined ? link : { ...link, clicks: hit.clicks };
-      links.push(withCursors === true ? { ...found, cursor: cursorOfHit(hit) } : found);
+      links.push(withCursors === true ? { ...found, cursor: encodeSearchCursor(match.next) } : found);
       bytes += responseBytes(link);
-      if (bytes >= pageMaxBytes) return { links, last: hit };
+      if (bytes >= pageMaxBytes) return { links, last: match };
     }
   }
   return { links, last: hits.at(-1) };
-}
-
-/** A cursor is the last hit of a page, so it reveals nothing about other links and is valid on every node. */
-function cursorOfHit(hit: SearchHit): string {
-  return toBase64Url(encodeIndexMessage(hit));
-}
-
-function hitOfCursor(cursor: string, { byClicks = false, byLastClick = false }: Partial<SearchQuery>): SearchHit {
-  const bytes = fromBase64Url(cursor);
-  const hit = bytes && decodeIndexMessage(bytes, isHit);
-  if (hit !== undefined && (hit.clicks !== undefined) === byClicks && (hit.lastClickMs !== undefined) === byLastClick)
-    return hit;
-  throw new ServiceError('invalid', 'cursor must be the nextCursor of a previous search with the same sort order', {
-    field: 'cursor',
-  });
 }

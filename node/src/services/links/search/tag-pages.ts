@@ -49,7 +49,7 @@ export async function readTagPage(
   return { tags: tags.slice(0, limit), nextCursor: last && toBase64Url(encodeIndexMessage(last)), complete };
 }
 
-function compareTags(a: TagCount, b: TagCount): number {
+export function compareTags(a: TagCount, b: TagCount): number {
   return (b.clicks ?? 0) - (a.clicks ?? 0) || b.count - a.count || compareBytes(utf8(a.tag), utf8(b.tag));
 }
 

@@ -31,6 +31,11 @@ export type ReadOp =
    * to start at the first link.
    */
   | { readonly type: 'linksByTime'; readonly creatorId: string; readonly after: Uint8Array; readonly limit: number }
+  /**
+   * A creator's links, newest first, in either form of the index. `before` is the `next` of the previous `linksByTime`
+   * result, or empty to start at the newest link. Requires feature level 13.
+   */
+  | { readonly type: 'newestLinks'; readonly creatorId: string; readonly before: Uint8Array; readonly limit: number }
   /** Links in code order, starting after the code `after`; '' starts at the first. */
   | { readonly type: 'linkRange'; readonly after: string; readonly limit: number }
   | { readonly type: 'linkHistory'; readonly code: string }

@@ -31,8 +31,6 @@ export interface ExportPage<Row> {
   readonly rows: readonly Row[];
   readonly nextCursor: string | undefined;
   readonly caveats: readonly Caveat[];
-  /** Set if links are omitted because of `search.maxLinks`. */
-  readonly truncated?: boolean | undefined;
 }
 
 export interface LinkRow extends PeriodCounts {
@@ -78,7 +76,6 @@ export async function exportLinkRows(request: ExportRequest, cursor: string | un
       rows,
       nextCursor: page.nextCursor,
       caveats: [...stats.caveats, ...assumed, ...omissions(page)],
-      truncated: page.truncated,
     };
   }
 }
@@ -112,7 +109,6 @@ export async function exportCombinations(
       nextCursor:
         nextMs === undefined ? page.nextCursor : `~${nextMs}~${page.nextCursor ?? ''}~${createRevision}~${code}`,
       caveats: [...(isFilterIncomplete ? (['filterIncomplete'] as const) : []), ...assumed, ...omissions(page)],
-      truncated: page.truncated,
     };
   }
 }

@@ -28,7 +28,6 @@ export interface ExportedPage {
   readonly links: readonly ExportedLink[];
   readonly nextCursor: string | undefined;
   readonly complete: boolean;
-  readonly truncated?: boolean | undefined;
 }
 
 /** @throws ServiceError */
@@ -40,7 +39,7 @@ export async function exportedLinks(
   const { selector, options } = request;
   if (cursor?.startsWith('s') === true) return remainingLinks(request, positionOf(cursor), limit);
   const deleted = coversAllClicks(selector) ? 'also' : undefined;
-  const page = await listLinks(request, selector, { limit, cursor, deleted }, options);
+  const page = await listLinks(request, selector, { limit, cursor, deleted, anyOrder: true }, options);
   const next = isWholeCluster(selector, options) ? cursorOf({ partition: undefined, after: '' }) : undefined;
   return { ...page, links: page.links.map(exported), nextCursor: page.nextCursor ?? next };
 }

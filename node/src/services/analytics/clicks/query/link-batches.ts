@@ -100,6 +100,8 @@ export class Batches {
   async #addMatches(add: AddLinks, knownCodes?: ReadonlySet<string>): Promise<boolean> {
     const { selector, deleted } = this.#request;
     const limit = Math.ceil(this.#size / pagesPerBatch);
+    // A report has no time to scan the links of all owners.
+    const anyOrder = Boolean(selector.creatorId ?? this.#options.ifCreator);
     let cursor: string | undefined;
     let isComplete = true;
     const next = async (): Promise<Batch> => {
@@ -108,7 +110,7 @@ export class Batches {
         const page = await listLinks(
           this.#dependencies,
           selector,
-          { limit, cursor, deleted, knownCodes },
+          { limit, cursor, deleted, knownCodes, anyOrder },
           this.#options,
         );
         links.push(...page.links);

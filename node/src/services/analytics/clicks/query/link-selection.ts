@@ -57,13 +57,14 @@ interface PageQuery {
   readonly cursor: string | undefined;
   /** A search skips these links. */
   readonly knownCodes?: ReadonlySet<string> | undefined;
+  /** See `SearchQuery`. */
+  readonly anyOrder?: boolean | undefined;
 }
 
 interface Page {
   readonly links: readonly SelectedLink[];
   readonly nextCursor: string | undefined;
   readonly complete: boolean;
-  readonly truncated?: boolean | undefined;
 }
 
 export interface SelectionSummary extends SearchSummary {
@@ -155,7 +156,6 @@ export async function listLinks(
     links,
     nextCursor: found.nextCursor === undefined ? nextTag : `${at}.${found.nextCursor}`,
     complete: found.complete,
-    truncated: found.truncated,
   };
 }
 

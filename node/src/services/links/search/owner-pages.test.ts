@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
+import { linkStatuses } from '@shortlink/common/links/link-status.ts';
+import { expect, test, vi } from 'vitest';
+import { linkMatcher } from '../../../adapters/search/link-matcher.ts';
+import { callWithin } from '../../../ports/deadline.ts';
+import { fakeDependencies, FakeShards } from '../../testing/fake-shards.ts';
+import { memorySearch } from '../../testing/memory-search.ts';
+import { newImportExportService } from '../import-export/import-export.ts';
+import type { ImportedLink } from '../import-export/imported-link.ts';
+import { newLinksService } from '../links.ts';
+import { newSearchService } from './search.ts';
+import type { SearchQuery, SearchService } from './search.ts';
+
+const options = { deadlineMs: Infinity };
+const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
+const times = <T>(length: number, make: (i: number) => T): T[] => Array.from({ length }, (_, i) => make(i));
+const codeOf = (i: number): string => `${i % 3 === 0 ? 'a' : 'z'}${i}`;
+
+function setUp() {
+  const shards = new FakeShards(['m']);
+  const dependencies = fakeDependencies(shards);
+  const add = async (rows: readonly ImportedLink[]): Promise<void> => {
+    for (let i = 0; i < rows.length; i += 1000) {
+      shards.nowMs++;
+      const some = rows.slice(i, i + 1000).map((row) => ({ url: 'https://example.com/', creatorId: 'ann', ...row }));
+      await newImportExportService(dependencies, policy).import(some, { ...options, onConflict: 'skip' });
+    }
+  };
+  const read = shards.read.bind(shards);
+  const cost = { links: 0, msPerRead: 0 };
+  vi.spyOn(shards, 'read').mockImplementation(async (shard, operations, given) => {
+    const results = await read(shard, operations, given);
+    for (const result of results)
+      if (result.kind === 'links' || result.kind === 'linksByTime') cost.links += result.links.length;
+    if (results.some(({ kind }) => ['links', 'linksByTime', 'trash'].includes(kind))) shards.nowMs += cost.msPerRead;
+    return results;
+  });
+  const page = async (search: SearchService, query: SearchQuery) =>
+    search.links({ creatorId: 'ann', ...query }, callWithin(dependencies.clock, 4000));
+  const list = async (search: SearchService, query: SearchQuery): Promise<string[]> => {
+    const codes: string[] = [];
+    let { cursor } = query;
+    do {
+      const { links, complete, nextCursor } = await page(search, { ...query, cursor });
+      expect(complete).toBe(true);
+      codes.push(...links.map(({ code }) => code));
+      cursor = nextCursor;
+    } while (cursor !== undefined);
+    return codes;
+  };
+  return { dependencies, links: newLinksService(dependencies, policy), add, cost, page, list };
+}
+
+/** Forty links of one owner, of which five are deleted, followed by newer ones of another. */
+async function mixedLinks(isImported: (i: number) => boolean) {
+  const cluster = setUp();
+  for (let i = 0; i < 40; i++) {
+    const createdAtMs = isImported(i) ? 1000 + ((i * 17) % 40) : undefined;
+    await cluster.add([{ code: codeOf(i), createdAtMs, tags: i % 4 === 1 ? ['rare'] : [] }]);
+  }
+  for (const i of [1, 2, 17, 21, 39]) await cluster.links.delete(codeOf(i), options);
+  await cluster.add(times(10, (i) => ({ code: `other${i}`, creatorId: 'bob' })));
+  return { ...cluster, whole: memorySearch(cluster.dependencies) };
+}
+
+const queries = [{}, { oldestFirst: true }, { tags: ['rare'] }, { text: 'z1', byRelevance: true }].flatMap((query) =>
+  [1, 6].map((limit) => ({ ...query, limit, statuses: linkStatuses })),
+);
+
+test('a page of the newest links reads few of them, however many the owner has', async () => {
+  const { dependencies, add, cost, page, list } = setUp();
+  await add(times(5100, (i) => ({ code: codeOf(i) })));
+  await add(times(10, (i) => ({ code: `other${i}`, creatorId: 'bob' })));
+  const search = memorySearch(dependencies, 10);
+  const first = await page(search, { limit: 20 });
+  const second = await page(search, { limit: 20, cursor: first.nextCursor });
+  expect([first.links.length, second.links.length]).toEqual([20, 20]);
+  expect(cost.links).toBeLessThan(200);
+  expect(new Set(await list(search, { limit: 1000 })).size).toBe(5100);
+  expect(await page(search, { limit: 1, includeTotal: true })).toMatchObject({ total: 5100, complete: true });
+});
+
+test.each([3, 8])(
+  'with room for %i links in the index, imported and deleted ones keep their order',
+  async (maxLinks) => {
+    const { dependencies, whole, list } = await mixedLinks((i) => i % 5 === 2);
+    const limited = memorySearch(dependencies, maxLinks);
+    for (const query of queries)
+      expect(await list(limited, query), JSON.stringify(query)).toEqual(await list(whole, query));
+  },
+);
+
+test('windows that end early keep the order of links that were not imported', async () => {
+  const { dependencies, whole, cost, list } = await mixedLinks(() => false);
+  const limited = memorySearch(dependencies, 8);
+  cost.msPerRead = 300;
+  for (const query of queries)
+    expect(await list(limited, query), JSON.stringify(query)).toEqual(await list(whole, query));
+});
+
+test.each([3, 8])(
+  'with room for %i links in the index, windows that end early return each match once',
+  async (maxLinks) => {
+    const { dependencies, whole, cost, list } = await mixedLinks((i) => i % 2 === 1);
+    const limited = memorySearch(dependencies, maxLinks);
+    cost.msPerRead = 300;
+    for (const query of [...queries, { limit: 4, statuses: linkStatuses, anyOrder: true }])
+      expect((await list(limited, query)).toSorted(), JSON.stringify(query)).toEqual(
+        (await list(whole, query)).toSorted(),
+      );
+  },
+);
+
+test('a cursor is valid on a node with another index, but not for another order or for all owners', async () => {
+  const { dependencies, whole, page, list } = await mixedLinks((i) => i % 5 === 2);
+  const limited = memorySearch(dependencies, 8);
+  const rest = (await list(whole, { limit: 50 })).slice(5);
+  const fromIndex = (await page(whole, { limit: 5 })).nextCursor;
+  const cursor = (await page(limited, { limit: 5 })).nextCursor;
+  expect(await list(limited, { limit: 5, cursor: fromIndex })).toEqual(rest);
+  expect(await list(whole, { limit: 5, cursor })).toEqual(rest);
+  for (const other of [{ oldestFirst: true }, { byClicks: true }, { creatorId: undefined }])
+    await expect(page(limited, { limit: 5, cursor, ...other })).rejects.toMatchObject({ kind: 'invalid' });
+});
+
+test('totals that take too long are omitted or marked as incomplete', async () => {
+  const { dependencies, add, cost, page } = setUp();
+  await add(times(1500, (i) => ({ code: codeOf(i), tags: ['t'] })));
+  const search = memorySearch(dependencies, 10);
+  cost.msPerRead = 700;
+  expect(await page(search, { limit: 5, includeTotal: true })).toMatchObject({ total: undefined, complete: true });
+  expect(await page(search, { limit: 5, byClicks: true })).toMatchObject({ complete: false, truncated: true });
+  const tags = await search.tags({ creatorId: 'ann', limit: 5 }, callWithin(dependencies.clock, 4000));
+  expect(tags.complete).toBe(false);
+});
+
+test.each(['ann', undefined])('an export for the owner %s needs no search index', async (creatorId) => {
+  const { dependencies, whole, list } = await mixedLinks((i) => i % 5 === 2);
+  const disabled = newSearchService({ ...dependencies, historyMs: 30 * 86_400_000, matcherOf: linkMatcher }, undefined);
+  const query = { creatorId, limit: 4, statuses: linkStatuses, anyOrder: true };
+  expect((await list(disabled, query)).toSorted()).toEqual((await list(whole, query)).toSorted());
+});
