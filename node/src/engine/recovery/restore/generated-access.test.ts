@@ -54,21 +54,20 @@ async function accessAround(seed: number, exact: boolean) {
   };
 }
 
-const kindsIn = (facts: readonly string[]): ReadonlySet<unknown> => new Set(facts.map((fact) => fact.split(' ')[0]));
-const allKinds = new Set(['session', 'key', 'report', 'webhook', 'link', 'domain']);
+it.each(Array.from({ length: histories }, (_, i) => i + 1))(
+  'a restore gives no access that the newest state lacks, and keeps none that was granted: history %i (M-I23)',
+  async (seed) => {
+    const { revived, granted } = await accessAround(seed, false);
+    expect({ revived, granted }).toEqual({ revived: [], granted: [] });
+  },
+);
 
-it('a restore gives no access that the newest state lacks, and keeps none that was granted (M-I23)', async () => {
-  const remaining: string[] = [];
-  for (let seed = 1; seed <= histories; seed++) {
-    const { revived, granted, restored } = await accessAround(seed, false);
-    expect({ seed, revived, granted }).toEqual({ seed, revived: [], granted: [] });
-    remaining.push(...restored);
-  }
-  expect(kindsIn(remaining)).toEqual(allKinds);
-});
-
-it('the same histories revive access of every kind in an exact restore', async () => {
-  const revived: string[] = [];
-  for (const seed of [1, 2]) revived.push(...(await accessAround(seed, true)).revived);
-  expect(kindsIn(revived)).toEqual(allKinds);
+it.each([
+  ['remains after a restore', 'restored', false],
+  ['is revived by an exact restore', 'revived', true],
+] as const)('in these histories, access of every kind %s', async (_, list, exact) => {
+  const facts: string[] = [];
+  for (const seed of [1, 2]) facts.push(...(await accessAround(seed, exact))[list]);
+  const kinds = new Set(facts.map((fact) => fact.split(' ')[0]));
+  expect(kinds).toEqual(new Set(['session', 'key', 'report', 'webhook', 'link', 'domain']));
 });
