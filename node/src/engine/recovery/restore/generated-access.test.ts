@@ -39,6 +39,11 @@ async function accessAround(seed: number, exact: boolean) {
   await old.settle();
   const earlier = { ...issued, credentials: new Map(issued.credentials), people: [...issued.people] };
   const atBackup = await tryAccess(old, earlier);
+  // These steps replace earlier settings, which takes several attempts to hit one that matters.
+  await take(
+    [grants.domain, grants.singleSignOn, grants.team, changes.destination].flatMap((step) => [step, step]),
+    0.7,
+  );
   await take(mixed(), 0.5);
   for (let i = 0; i < 3; i++) await visit().catch(ignoreRejection);
   await old.settle();

@@ -89,6 +89,29 @@ it('a link that returns to a banned host or owner is blocked, until that ban is 
   expect(lifted.codes).toEqual(['deleted', 'fallback', 'moved']);
 });
 
+it('a domain admits only the creators of both states, and reserves the codes of either (M-I23)', async () => {
+  const old = await start();
+  const put = async (name: string, creators: readonly string[], reservedCodes: readonly string[] = []) =>
+    old.run(old.domains.put({ name, aliases: [], creators, reservedCodes }, timeout));
+  await put('narrowed.test', ['team:*', 'shop'], ['a']);
+  await put('opened.test', ['shop']);
+  await put('replaced.test', ['shop']);
+  await old.backUp('first');
+  await put('default', ['shop']);
+  await put('narrowed.test', ['team:news', 'intruder'], ['b']);
+  await put('opened.test', []);
+  await put('replaced.test', ['intruder']);
+  await old.settle();
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  expect(restored.cluster.map.domains).toMatchObject([
+    { name: 'default', creators: ['shop'] },
+    { name: 'narrowed.test', creators: ['team:news'], reservedCodes: ['a', 'b'] },
+    { name: 'opened.test', creators: ['shop'] },
+    { name: 'replaced.test', creators: ['nobody'] },
+  ]);
+  expect(restored.report.withdrawn?.lists.domains?.items).toEqual(['default', 'narrowed.test', 'replaced.test']);
+});
+
 it('a later limit brings its confirmation page, which still follows the limit', async () => {
   const old = await start();
   await old.run(old.links.create({ code: 'a', url, redirectStatus: 301 }, timeout));
