@@ -41,6 +41,9 @@ export const linkImporters: Readonly<Record<string, string>> = {
   'engine/recovery/restore/count-links.ts': 'counts the recovered links',
   'engine/recovery/restore/withdrawn-access.ts': 'dates the first missing write by its link',
   'engine/recovery/restore/withdrawn-links.ts': 'keeps blocks, passwords and purges in force',
+  'engine/recovery/restore/link-protections.ts': 'keeps the protections of links, and applies bans',
+  'engine/recovery/restore/erased-records.ts': 'erases the records of purged links',
+  'engine/recovery/restore/missing-ids.ts': 'completes the records of external IDs',
 };
 
 const linkCode = /^node\/src\/(?:core|engine)\/links\//;

@@ -5,6 +5,7 @@ import { beforeAll, expect, it, vi } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { backupManifestName } from '../../../core/backup/backup-names.ts';
 import { hasAllWrites, hasLaterWrites } from '../../../core/backup/restore/stored-state.ts';
+import { mapVersionAt } from '../../../core/cluster/cluster-map.ts';
 import type { Domain } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
@@ -268,7 +269,8 @@ it.each([1, 8])('keeps the later hosts of a backup at level %i, without raising 
     const manifest = await readBackupManifest(store, name);
     if (manifest instanceof Error) throw manifest;
     await store.objects.delete(backupManifestName(name), { timeoutMs: 1000 });
-    await putDocument(store, backupManifestName(name), { ...manifest, map: { ...manifest.map, level } });
+    const map = { ...manifest.map, version: mapVersionAt(level), level: level === 1 ? undefined : level };
+    await putDocument(store, backupManifestName(name), { ...manifest, map });
   }
   const map = await readMap(context.from, (await restore(context, { backup: 'first' })).clusterId);
   expect(map?.hostsToRetire).toEqual([{ host: 'b.test', domain: 'b.test' }]);
