@@ -1165,7 +1165,7 @@ export interface Methods {
     /** To delete the newest backup of another cluster, name that cluster. */
     readonly cluster?: string | undefined;
   }, options?: CallOptions) => Promise<BackupJob>;
-  /** Keep the running history and resume uploads. After volumes were rolled back, saves the other history’s last state as another cluster for the retention window. If a restore superseded this cluster, supersedes the restored cluster instead. */
+  /** Keep the running history and resume uploads. After volumes were rolled back, saves the other history’s last state as another cluster for the retention window. If a restore superseded this cluster, supersedes the restored cluster instead. Fails with a list if that would undo withdrawn access or free the codes of links. */
   readonly keepHistory: (input: {
     readonly body: Loose<KeepHistoryRequest>;
   }, options?: CallOptions) => Promise<KeptHistory>;
@@ -2732,6 +2732,8 @@ export interface InvitedPerson {
 export interface KeepHistoryRequest {
   /** Continue even if chunks of this cluster no longer exist. */
   readonly skipDamaged?: boolean;
+  /** Continue even if only the other history has withdrawn some access or issued some codes. */
+  readonly discardChanges?: boolean;
 }
 
 export interface Kept {

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { connect } from '../../client/src/index.ts';
 import { checkpointed } from '../harness/checkpointed.ts';
 import { cli, withoutAuthentication } from '../harness/command-line.ts';
-import { visitWithRetry } from '../harness/links-api.ts';
+import { createLink, visitWithRetry } from '../harness/links-api.ts';
 import { metric } from '../harness/metric.ts';
 import { directoryStore } from '../harness/object-stores.ts';
 import type { TestStore } from '../harness/object-stores.ts';
@@ -109,7 +109,10 @@ async function expectBothHistories(nodes: number, hasChunks: boolean): Promise<v
     before = live.names().filter((name) => /\.(json|chunk)$/.test(name));
   });
 
-  const kept = await createLinks(cluster, 160);
+  for (const node of cluster.nodes) {
+    const response = await createLink(node, { url: 'https://example.com/reissued', code: other[0] });
+    expect(response.status, 'a code of the other history, right after the start (M-I26)').toBe(503);
+  }
   await untilPaused(cluster, true);
   expect((await cli(cluster, 'backup', 'create', '--wait')).err).toContain('another history');
   await eventually('info to report the state', async () =>
@@ -119,13 +122,15 @@ async function expectBothHistories(nodes: number, hasChunks: boolean): Promise<v
   await expectRestored(
     ['--from', live.url, '--copy', '--set', `objectStore.url=${saved.url}`],
     [...shared, ...other],
-    kept,
+    [],
   );
 
-  const outcome: unknown = JSON.parse(await run(cluster, 'cluster', 'keep-history', '--output', 'json'));
+  const refusal = { exitCode: 4, err: expect.stringMatching(/codes: .*; and 22 more/) };
+  expect(await cli(cluster, 'cluster', 'keep-history')).toMatchObject(refusal);
+  const outcome: unknown = JSON.parse(await run(cluster, 'cluster', 'keep-history', '--yes', '--output', 'json'));
   expect(outcome).toMatchObject({ state: 'kept', uploadedChunks: sharedChunks.length });
   await untilPaused(cluster, false);
-  kept.push(...(await write(1)));
+  const kept = await write(1);
   await run(cluster, 'backup', 'create', '--wait');
   expect(await run(cluster, 'backup', 'verify')).toContain('intact');
   await cluster.kill();

@@ -187,10 +187,15 @@ export const backupOperations = {
     summary: 'Keep the running history and resume uploads',
     description:
       'After volumes were rolled back, saves the other history’s last state as another cluster for the retention window. ' +
-      'If a restore superseded this cluster, supersedes the restored cluster instead.',
+      'If a restore superseded this cluster, supersedes the restored cluster instead. ' +
+      'Fails with a list if that would undo withdrawn access or free the codes of links.',
     body: z
       .strictObject({
         skipDamaged: z.boolean().optional().describe('Continue even if chunks of this cluster no longer exist.'),
+        discardChanges: z
+          .boolean()
+          .optional()
+          .describe('Continue even if only the other history has withdrawn some access or issued some codes.'),
       })
       .meta({ id: 'KeepHistoryRequest' }),
     response: { status: 200, description: 'The outcome.', schema: keptHistory },

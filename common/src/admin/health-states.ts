@@ -37,7 +37,7 @@ export const healthStates = {
     affects: storeWork,
     alert: 'ShortLinkHistoryDiverged',
     meaning:
-      'The object store contains another history of this cluster, for example after its volumes were rolled back.',
+      'The object store contains another history of this cluster, for example after its volumes were rolled back, so new links are rejected.',
     todo: 'Decide [which history to keep](../operations/runbooks/ShortLinkHistoryDiverged.md).',
   },
   WritesRejected: {

@@ -19,6 +19,8 @@ export const keepHistoryHelp = {
       'where it stays restorable for backup.windowMs. If a restore superseded this cluster, supersedes the restored ' +
       'cluster instead. If another copy has backups in the backup store, makes a backup that replaces them as the ' +
       'latest. Otherwise the command changes nothing. Repeat it if it is interrupted.',
+    'It first compares the histories. If only the other one has withdrawn some access or issued some codes, it lists ' +
+      'them and fails.',
   ],
 } as const;
 
@@ -28,7 +30,22 @@ export const keepHistoryFlags = {
     default: false,
     help: 'Continue even if chunks of this cluster are neither in the object store nor on a node. Their data is lost.',
   },
+  yes: {
+    kind: 'bool',
+    default: false,
+    help: 'Skip the comparison. Access that only the other history has withdrawn works again, and its codes become free.',
+  },
 } as const;
+
+export interface KeepChoices {
+  readonly skipDamaged: boolean;
+  readonly discardChanges?: true;
+}
+
+/** Omits `discardChanges` unless it is set, because nodes of earlier releases reject the field. */
+export function keepChoicesOf(flags: { readonly 'skip-damaged': boolean; readonly yes: boolean }): KeepChoices {
+  return { skipDamaged: flags['skip-damaged'], ...(flags.yes && { discardChanges: true }) };
+}
 
 /** Repeats a request until the node has finished. Each request waits for most of its deadline. */
 export async function untilKept(request: () => Promise<KeepOutcome>): Promise<KeepOutcome> {

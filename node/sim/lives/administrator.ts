@@ -22,7 +22,10 @@ const commands: Readonly<Record<string, (node: NodeProcess, argument: string | u
   'shortlink backup verify': async ({ chunks, call }) =>
     chunks.backups.submit({ kind: 'verify', backup: undefined }, call),
   'shortlink cluster keep-history': async ({ chunks, call }) =>
-    chunks.backups.keepHistory({ skipDamaged: false }, call),
+    chunks.backups.keepHistory({ skipDamaged: false, discardChanges: false }, call).catch(async (error: unknown) => {
+      if (!asServiceError(error).message.includes('--yes')) throw error;
+      return chunks.backups.keepHistory({ skipDamaged: false, discardChanges: true }, call);
+    }),
 };
 
 /** Deletes the backups of another cluster, one job after another as the CLI does. */

@@ -104,7 +104,10 @@ async function keep({ process }: SimNode): Promise<string | undefined> {
   let problem = 'the command did not finish';
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     try {
-      const { state } = await backups.keepHistory({ skipDamaged: false }, callWithin(clock, timeoutMs));
+      const { state } = await backups.keepHistory(
+        { skipDamaged: false, discardChanges: true },
+        callWithin(clock, timeoutMs),
+      );
       if (state === 'unchanged' && attempt === 0) return 'the cluster has not noticed the rollback';
       if (state !== 'running') return undefined;
     } catch (error) {

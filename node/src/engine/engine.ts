@@ -42,6 +42,7 @@ import { ReplicaLifecycle } from './host/replica-lifecycle.ts';
 import { Replicas } from './host/replicas.ts';
 import { Router } from './host/router.ts';
 import { SnapshotTransfers } from './host/snapshot-transfers.ts';
+import type { HistoryFindings } from './machines/history-rejection.ts';
 import { machineOpener } from './machines/open-machine.ts';
 import { PeerInput } from './peer-input.ts';
 import type { Respond } from './wire/respond.ts';
@@ -117,7 +118,7 @@ export class Engine implements EngineApi, PeerHandler {
       ...base,
       settings: config,
       onMap: (newer) => maps.learn(newer),
-      supersession: (): string | undefined => member.problems.supersession,
+      history: (): HistoryFindings => member.problems,
       onDiverged: (shard) => markDiverged(replicas.byShard.get(shard), kv),
     });
     const transfers = new SnapshotTransfers({ ...base, openMachine });

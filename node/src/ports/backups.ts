@@ -48,6 +48,8 @@ export interface BackupList {
 export interface KeepRequest {
   /** Continues even if chunks of the running history no longer exist. */
   readonly skipDamaged: boolean;
+  /** Continues even if only the other history has withdrawn some access or issued some codes. */
+  readonly discardChanges: boolean;
 }
 
 export type KeptHistory =

@@ -5,7 +5,7 @@ import type { ChannelCredentials, ChannelOptions, ServiceError } from '@grpc/grp
 import { operatorHeader } from '@shortlink/common/admin/managed-resources.ts';
 import type { ShardListing } from '@shortlink/common/admin/shard-listing.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import type { KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
+import type { KeepChoices, KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
 import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
 import {
   AdminService,
@@ -170,9 +170,9 @@ export class GrpcClusterApi implements ClusterApi, RecoveryApi {
     });
   }
 
-  async keepHistory(address: string, skipDamaged: boolean, signal: AbortSignal): Promise<KeepOutcome> {
+  async keepHistory(address: string, choices: KeepChoices, signal: AbortSignal): Promise<KeepOutcome> {
     return this.#call(address, signal, async (admin, options) => {
-      const response = await admin.keepHistory(create(KeepHistoryRequestSchema, { skipDamaged }), options);
+      const response = await admin.keepHistory(create(KeepHistoryRequestSchema, choices), options);
       const { state, successor, savedCluster, deletedObjects, uploadedChunks, lostChunks, backup } = response;
       return { state, successor, savedCluster, deletedObjects, uploadedChunks, lostChunks, backup };
     });

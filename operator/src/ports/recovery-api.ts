@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
+import type { KeepChoices, KeepOutcome } from '@shortlink/common/cli/keep-history.ts';
 import type { SalvageProgress, SalvageRequest } from '@shortlink/common/salvage/messages.ts';
 
 export interface BackupReport {
@@ -47,6 +47,6 @@ export interface BackupJob {
 /** The calls that only the kubectl plugin makes. They fail in the same way as `ClusterApi` calls. */
 export interface RecoveryApi {
   listBackups(address: string, signal: AbortSignal): Promise<BackupList>;
-  keepHistory(address: string, skipDamaged: boolean, signal: AbortSignal): Promise<KeepOutcome>;
+  keepHistory(address: string, choices: KeepChoices, signal: AbortSignal): Promise<KeepOutcome>;
   salvage(address: string, request: SalvageRequest, signal: AbortSignal): Promise<SalvageProgress>;
 }

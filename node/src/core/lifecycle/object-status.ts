@@ -2,7 +2,7 @@
 // Decides whether an object in the object store is still needed, is garbage, or is an orphan.
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { parseChunkName } from './chunk-names.ts';
-import type { ChunkObject, ChunkRecord, GenerationRecord, MergeRecord } from './types.ts';
+import type { ChunkRecord, GenerationRecord, MergeRecord } from './types.ts';
 import type { LifecycleRecords, LifecycleView } from './view.ts';
 
 /**
@@ -21,20 +21,29 @@ export type ObjectStatus = 'referenced' | 'garbage' | 'pending' | 'orphan' | 'fo
  */
 export type FullLifecycle = LifecycleView & { readonly records: LifecycleRecords };
 
-/** A referenced object, together with the record that references it. */
-export type ReferencedObject =
-  | { readonly kind: 'generation'; readonly object: ChunkObject; readonly record: GenerationRecord }
-  | { readonly kind: 'chunk'; readonly object: ChunkObject; readonly record: ChunkRecord }
-  | { readonly kind: 'output'; readonly object: ChunkObject; readonly record: MergeRecord };
+/** A referenced object, together with the nodes that have a copy and the record that references it. */
+export type ReferencedObject = Pick<ChunkRecord, 'object' | 'holders'> &
+  (
+    | { readonly kind: 'generation'; readonly record: GenerationRecord }
+    | { readonly kind: 'chunk'; readonly record: ChunkRecord }
+    | { readonly kind: 'output'; readonly record: MergeRecord }
+  );
 
 export function referencedObjects({ generations, chunks, merge }: LifecycleRecords): ReferencedObject[] {
   return [
     ...generations.flatMap((record): ReferencedObject[] =>
-      record.object === undefined ? [] : [{ kind: 'generation', object: record.object, record }],
+      record.object === undefined
+        ? []
+        : [{ kind: 'generation', object: record.object, holders: record.holders, record }],
     ),
-    ...chunks.map((record): ReferencedObject => ({ kind: 'chunk', object: record.object, record })),
-    ...(merge?.result?.outputs ?? []).flatMap(({ object }): ReferencedObject[] =>
-      merge === undefined ? [] : [{ kind: 'output', object, record: merge }],
+    ...chunks.map((record): ReferencedObject => ({
+      kind: 'chunk',
+      object: record.object,
+      holders: record.holders,
+      record,
+    })),
+    ...(merge?.result?.outputs ?? []).flatMap((output): ReferencedObject[] =>
+      merge === undefined ? [] : [{ kind: 'output', ...output, record: merge }],
     ),
   ];
 }

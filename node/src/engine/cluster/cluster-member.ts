@@ -109,7 +109,12 @@ export class ClusterMember {
       removalNoticeMs: config.removalNoticeMs,
     });
     this.#timeKeeper = new TimeKeeper({ ...options, driver: this.driver, map: () => volume.map });
-    this.problems = new NodeProblems({ ...options, time: this.#timeKeeper, map: () => volume.map });
+    this.problems = new NodeProblems({
+      ...options,
+      awaitsHistoryCheck: config.awaitsHistoryCheck,
+      time: this.#timeKeeper,
+      map: () => volume.map,
+    });
     this.heartbeats = new Heartbeats({
       ...options,
       problems: this.problems,

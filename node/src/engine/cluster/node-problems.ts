@@ -15,6 +15,7 @@ export interface NodeProblemsOptions {
   readonly replicas: { readonly byShard: ReadonlyMap<ShardId, { readonly machine: Pick<Machine, 'status'> }> };
   readonly diskSpace: Pick<DiskSpaceGuard, 'of'>;
   readonly quorumLoss: Pick<QuorumLossDetector, 'has'>;
+  readonly awaitsHistoryCheck?: boolean | undefined;
 }
 
 /** Threads repeat their reports several times within this period. */
@@ -37,6 +38,16 @@ export class NodeProblems {
   /** The reason for rejecting clients' writes if the chunk thread has found that the cluster was superseded. */
   get supersession(): string | undefined {
     return this.#reports.get('chunk')?.problems.find(({ reason }) => reason === 'Superseded')?.message;
+  }
+
+  /** The reason for rejecting new links, whose codes another history may have issued (M-I26). */
+  get divergence(): string | undefined {
+    return this.#reports.get('chunk')?.problems.find(({ reason }) => reason === 'HistoryDiverged')?.message;
+  }
+
+  /** True until the chunk thread's first report, which follows its first look at the object store. */
+  get isHistoryUnchecked(): boolean {
+    return this.#options.awaitsHistoryCheck === true && !this.#reports.has('chunk');
   }
 
   get all(): readonly HealthProblem[] {

@@ -48,6 +48,8 @@ export interface EngineConfig {
   readonly maxHotBytes: number | undefined;
   /** True if `objectStore.url` is not set, so that the node cannot read chunks. */
   readonly lacksObjectStore?: boolean | undefined;
+  /** True if new links must wait until the chunk thread has looked for another history of the cluster. */
+  readonly awaitsHistoryCheck?: boolean | undefined;
   /** Whether `backup.url` is set, which the node's status reports. */
   readonly hasBackupStore?: boolean | undefined;
   /** How long a draining node's replicas wait for their rows to reach the object store. 0 without an object store. */

@@ -10,6 +10,7 @@ import type { EngineConfig } from '../contract/engine-config.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { LinkVersions } from '../contract/link-versions.ts';
 import type { ShardSignal } from '../contract/shard-signal.ts';
+import type { HistoryFindings } from './history-rejection.ts';
 import type { Machine } from './machine.ts';
 import { MetaMachine } from './meta-machine.ts';
 import { ShardMachine } from './shard-machine.ts';
@@ -37,7 +38,7 @@ export interface MachineOptions {
   readonly soon: (run: () => void) => void;
   /** Called when the meta group changes the cluster map. */
   readonly onMap: (map: ClusterMap) => void;
-  readonly supersession: () => string | undefined;
+  readonly history: () => HistoryFindings;
   /** Called when a local replica's state has diverged from its leader's. */
   readonly onDiverged: (shard: ShardId) => void;
 }
@@ -72,7 +73,7 @@ export function machineOpener(options: MachineOptions): OpenMachine {
       eventsKeepMs: settings.eventsKeepMs,
       stateHashIntervalEntries: settings.stateHashIntervalEntries,
       maxHotBytes: settings.maxHotBytes,
-      supersession: options.supersession,
+      history: options.history,
       shortage: () => diskSpace.of(shard),
       onFull: (adds, { full }) => observer.count(fullEvents[adds][full]),
       onStateHashMismatch: (index) => {

@@ -15,7 +15,6 @@ import { decodeCommand, encodeCommand, isHeavyCommand } from '../../core/statema
 import { additionOf } from '../../core/statemachine/commands/additions.ts';
 import type { Addition } from '../../core/statemachine/commands/additions.ts';
 import { flattenCommands } from '../../core/statemachine/commands/flatten-commands.ts';
-import { specOf } from '../../core/statemachine/commands/table.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import { encodeEntryAhead, isHeavyEntry } from '../../core/statemachine/entry-codec.ts';
 import { prepareCommands } from '../../core/statemachine/prepare.ts';
@@ -36,7 +35,6 @@ import {
   shardStateKey,
 } from '../../core/statemachine/rows/keys.ts';
 import type { ShardScope } from '../../core/statemachine/rows/keys.ts';
-import { recordKinds } from '../../core/statemachine/rows/record-row.ts';
 import { servingStateOf } from '../../core/statemachine/state/resharding-state.ts';
 import { decodeShardState, encodeShardState, initialShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
@@ -54,6 +52,8 @@ import { stateReader } from '../storage/state-reader.ts';
 import { decodeList, encodeList } from '../wire/shard-payload.ts';
 import { fullnessFor, fullRetryMs } from './full-shard.ts';
 import type { Fullness } from './full-shard.ts';
+import { historyRejection } from './history-rejection.ts';
+import type { HistoryFindings } from './history-rejection.ts';
 import type {
   AppliedEntry,
   BuiltEntry,
@@ -91,8 +91,7 @@ export interface ShardMachineOptions {
   readonly maxHotBytes: number | undefined;
   /** The kind of writes for which the shard's disks lack space. */
   readonly shortage: () => Shortage | undefined;
-  /** Returns the reason if another cluster has taken this one's place, so that a write would never be backed up. */
-  readonly supersession?: (() => string | undefined) | undefined;
+  readonly history?: (() => HistoryFindings) | undefined;
   /** Called when a write is rejected for lack of space. */
   readonly onFull: (adds: Addition, fullness: Fullness) => void;
   readonly onStateHashMismatch: (index: number) => void;
@@ -197,7 +196,7 @@ export class ShardMachine implements Machine {
       requests.forEach((_, i) => reject(i, 'unavailable', 'this node does not know the shard’s key range yet'));
       return undefined;
     }
-    const supersession = this.#options.supersession?.();
+    const history = this.#options.history?.();
     const sources = new Map<Command, Uint8Array>();
     const requested = requests.map((request, i) => {
       const commands = decodeRequest(request, (bytes) => {
@@ -205,10 +204,11 @@ export class ShardMachine implements Machine {
         sources.set(command, bytes);
         return command;
       });
+      const rejection = history && typeof commands !== 'string' ? historyRejection(history, commands) : undefined;
       if (typeof commands === 'string') reject(i, 'refused', commands);
       else if (this.#mustAwaitLevel(commands)) reject(i, 'unavailable', 'the shard is raising its feature level');
-      else if (supersession !== undefined && commands.some(changesData))
-        reject(i, 'overloaded', supersession, { retryAfterMs: fullRetryMs });
+      else if (rejection?.isLasting === true) reject(i, 'overloaded', rejection.message, { retryAfterMs: fullRetryMs });
+      else if (rejection !== undefined) reject(i, 'unavailable', rejection.message);
       else return commands;
       return [];
     });
@@ -423,14 +423,6 @@ export function putInitialShardState(
   const { confState, index: appliedIndex, term: appliedTerm } = start;
   const state = { ...initialShardState(confState), ...known, confState, appliedIndex, appliedTerm };
   batch.put('state', shardStateKey(start.scope), encodeShardState(state));
-}
-
-/** An administrator must still be able to sign in, and `cluster keep-history` to be audited and queue its backup. */
-function changesData(command: Command): boolean {
-  const exempt: readonly (number | undefined)[] = [recordKinds.session, recordKinds.backupState, recordKinds.event];
-  return specOf(command)
-    .rows(command)
-    .some(({ namespace, suffix }) => namespace !== namespaces.record || !exempt.includes(suffix[0]));
 }
 
 /** A `forget` without objects changes nothing, so nodes use it to request a checkpoint. */

@@ -64,8 +64,8 @@ export function backupHandlers(
     deleteBackup: unary(context, method.deleteBackup, async ({ name }, deadlineMs) =>
       create(DeleteBackupResponseSchema, await submit('delete', name, deadlineMs)),
     ),
-    keepHistory: unary(context, method.keepHistory, async ({ skipDamaged }, deadlineMs) => {
-      const kept = await backups.keepHistory({ skipDamaged }, { deadlineMs });
+    keepHistory: unary(context, method.keepHistory, async ({ skipDamaged, discardChanges }, deadlineMs) => {
+      const kept = await backups.keepHistory({ skipDamaged, discardChanges }, { deadlineMs });
       if (kept.state !== 'kept') return create(KeepHistoryResponseSchema, kept);
       const { successor = '', savedCluster = '', backup = '' } = kept;
       return create(KeepHistoryResponseSchema, { ...kept, successor, savedCluster, backup });

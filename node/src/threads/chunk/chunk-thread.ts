@@ -22,6 +22,7 @@ import { ObjectStoreHealth } from '../../engine/cold/object-store/object-store-h
 import { openChunkWork } from '../../engine/cold/open-chunk-work.ts';
 import type { ChunkWork, ChunkWorkPorts } from '../../engine/cold/open-chunk-work.ts';
 import { awaitFinalCheckpoints } from '../../engine/recovery/backup/final-checkpoints.ts';
+import { awaitFirstCheck } from '../../engine/recovery/history/first-check.ts';
 import { watchSalvageMarker } from '../../engine/recovery/salvage/watch-marker.ts';
 import { ChunkProblems } from '../health/chunk-problems.ts';
 import { ProblemReporter } from '../health/problem-reporter.ts';
@@ -57,7 +58,8 @@ function announcingChunks(observer: ChunkObserver): ChunkObserver {
 }
 
 function reportProblems(engine: RemoteEngine, context: ChunkContext, storeHealth: ObjectStoreHealth): ProblemReporter {
-  const problems = new ProblemReporter('chunk', engine);
+  // The engine accepts no new link before the first report.
+  const problems = new ProblemReporter('chunk', engine, awaitFirstCheck(context).catch(fatal));
   parts.defer(() => problems.stop());
   problems.watch(() => problemIf('Superseded', context.supersession.message));
   problems.watch(() => problemIf('HistoryDiverged', context.history.divergence));

@@ -53,6 +53,7 @@ export function engineConfig(config: Config): EngineConfig {
     compactBytes: raft.compactBytes,
     maxHotBytes: config.objectStore.url === '' ? undefined : config.chunks.maxHotBytes,
     lacksObjectStore: config.objectStore.url === '',
+    awaitsHistoryCheck: config.objectStore.url !== '',
     hasBackupStore: config.backup.url !== '',
     drainUploadMs: config.objectStore.url === '' ? 0 : config.chunks.drainUploadMs,
     removalNoticeMs: config.cluster.removalNoticeMs,

@@ -14,16 +14,25 @@ const repeatMs = 10_000;
 export class ProblemReporter {
   readonly #probes: Probe[] = [];
   readonly #timer: NodeJS.Timeout;
+  #isStopped = false;
 
-  constructor(thread: ThreadName, engine: Pick<EngineApi, 'admin'>) {
+  /** With `awaited`, the first report is sent as soon as that promise resolves, and not before. */
+  constructor(thread: ThreadName, engine: Pick<EngineApi, 'admin'>, awaited?: Promise<void>) {
     let last = { text: '', atMs: 0 };
-    this.#timer = setInterval(() => {
+    let isWaiting = awaited !== undefined;
+    const report = (): void => {
+      if (isWaiting || this.#isStopped) return;
       const problems = this.#probes.flatMap((probe) => probe());
       const next = { text: JSON.stringify(problems), atMs: performance.now() };
       if (next.text === last.text && next.atMs - last.atMs < repeatMs) return;
       last = next;
       engine.admin({ type: 'reportProblems', thread, problems }, () => {});
-    }, pollMs);
+    };
+    this.#timer = setInterval(report, pollMs);
+    void awaited?.finally(() => {
+      isWaiting = false;
+      report();
+    });
   }
 
   watch(probe: Probe): void {
@@ -31,6 +40,7 @@ export class ProblemReporter {
   }
 
   stop(): void {
+    this.#isStopped = true;
     clearInterval(this.#timer);
   }
 }

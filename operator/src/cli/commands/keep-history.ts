@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
-import { keepHistoryFlags, keepHistoryHelp, keepOutcomeText, untilKept } from '@shortlink/common/cli/keep-history.ts';
+import {
+  keepChoicesOf,
+  keepHistoryFlags,
+  keepHistoryHelp,
+  keepOutcomeText,
+  untilKept,
+} from '@shortlink/common/cli/keep-history.ts';
 import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { queryCluster } from '../cluster/query-cluster.ts';
@@ -28,7 +34,7 @@ export function keepHistoryCommand(connect: Connect): Command {
       await withSession(connect, flags, async (session, signal) => {
         const cluster = await findCluster(session, flags.cluster, signal);
         const { clusterApi, address } = await queryCluster(session, cluster, signal);
-        const outcome = await untilKept(async () => clusterApi.keepHistory(address, flags['skip-damaged'], signal));
+        const outcome = await untilKept(async () => clusterApi.keepHistory(address, keepChoicesOf(flags), signal));
         printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
         if (!waits(flags) || outcome.state !== 'kept' || (cluster.spec.backup?.url ?? '') === '') return;
         // The outcome has no name if the node finished between two requests, so the last backup job is awaited.

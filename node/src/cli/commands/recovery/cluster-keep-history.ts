@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
-import { keepHistoryFlags, keepHistoryHelp, keepOutcomeText, untilKept } from '@shortlink/common/cli/keep-history.ts';
+import {
+  keepChoicesOf,
+  keepHistoryFlags,
+  keepHistoryHelp,
+  keepOutcomeText,
+  untilKept,
+} from '@shortlink/common/cli/keep-history.ts';
 import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { clientFlags, pollingApiOf } from '../../client/client-flags.ts';
@@ -25,7 +31,7 @@ export const clusterKeepHistoryCommand = command({
     const deadline = AbortSignal.timeout(flags.timeout);
     const outcome = await untilKept(async () => {
       if (deadline.aborted) throw new CliError('unavailable', 'timed out; the node continues, so repeat the command');
-      return client.keepHistory({ body: { skipDamaged: flags['skip-damaged'] } });
+      return client.keepHistory({ body: keepChoicesOf(flags) });
     });
     printResult(io, flags.output, outcome, () => keepOutcomeText(outcome));
     if (!waits(flags) || outcome.state !== 'kept') return;

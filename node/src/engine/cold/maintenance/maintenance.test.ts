@@ -259,9 +259,7 @@ describe('a repair does not report a chunk as lost', () => {
     await upload('b');
     const { context, files } = nodeOf(chunks);
     await chunks.until('the copy to be dropped', () => !files.files.has(record.object.name));
-    expect(await chunks.atRest(repairObject(context, 1, { kind: 'chunk', object: record.object, record }))).toBe(
-      'repaired',
-    );
+    expect(await chunks.atRest(repairObject(context, 1, { kind: 'chunk', ...record, record }))).toBe('repaired');
   });
 
   it('if its copies have moved to other nodes since the scrub read its record', async () => {
@@ -271,9 +269,7 @@ describe('a repair does not report a chunk as lost', () => {
       chunks.nodes.find((node) => !node.files.files.has(current.object.name)) ?? expect.fail('no node');
     const record = { ...current, holders: [context.self] };
     let outcome: string | undefined;
-    void repairObject(context, 1, { kind: 'chunk', object: record.object, record }).then(
-      (result) => (outcome = result),
-    );
+    void repairObject(context, 1, { kind: 'chunk', ...record, record }).then((result) => (outcome = result));
     await chunks.until('the end of the repair', () => outcome !== undefined, 2000);
     expect(outcome).toBe('repaired');
   });

@@ -61,7 +61,7 @@ const maxDeletions = 8;
 const nonceBytes = 8;
 const divergedMessage =
   'the object store contains another history of this cluster, because its volumes were rolled back or cloned; ' +
-  'uploads and backups are paused: keep the running data with "shortlink cluster keep-history", or restore the other history, which discards the running data';
+  'new links are rejected, and uploads and backups are paused: keep the running data with "shortlink cluster keep-history", or restore the other history, which discards the running data';
 
 /** @throws ObjectStoreError */
 export async function listHistory(store: BackupStore, clusterId: ClusterId): Promise<StoredHistory> {

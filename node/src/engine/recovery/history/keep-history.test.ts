@@ -257,7 +257,7 @@ it('a superseded cluster rejects writes, but serves reads and can be kept', asyn
   const response = await chunks.atRest(context.shards.admin({ type: 'changeDomains', command }, noDeadline));
   expect(response).toMatchObject({ type: 'unavailable', message: expect.stringContaining('was superseded') });
   expect((await keysOf(chunks))[0]).toBe('before');
-  expect(await keep(chunks)).toMatchObject({ state: 'kept', backup: expect.any(String) });
+  expect(await keep(chunks, { discardChanges: true })).toMatchObject({ state: 'kept', backup: expect.any(String) });
   reportSupersession(chunks);
   await putKey(chunks, 1, 'after');
 });
@@ -348,7 +348,10 @@ describe('keeping the running history', () => {
     original.bucket.delete(name);
     nodeOf(original).files.files.delete(name);
 
-    expect(await keep(original)).toMatchObject({ state: 'kept', lostChunks: 0 });
+    expect(await keep(original, { discardChanges: rival === 'restore' })).toMatchObject({
+      state: 'kept',
+      lostChunks: 0,
+    });
     original.isHeld = () => false;
     await runFor(original);
     expect([...referencedNames(await records())].filter((one) => !original.bucket.get(one))).toEqual([]);

@@ -8,9 +8,8 @@ import { historyName, supersededName } from '../../../core/backup/backup-names.t
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import { liveShards } from '../../../core/cluster/cluster-map.ts';
 import { referencedObjects } from '../../../core/lifecycle/object-status.ts';
-import { heldObjects } from '../../../core/lifecycle/plan-holdings.ts';
 import type { HeldObject, ShardRecords } from '../../../core/lifecycle/plan-holdings.ts';
-import type { KeptHistory } from '../../../ports/backups.ts';
+import type { KeepRequest, KeptHistory } from '../../../ports/backups.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { readLifecycleNow } from '../../cold/base/read-lifecycle-now.ts';
 import { readMapNow } from '../../cold/base/read-map-now.ts';
@@ -22,13 +21,17 @@ import type { StoredHistory } from '../../cold/object-store/history-guard.ts';
 import { lastSuccessor } from '../../cold/object-store/supersession.ts';
 import { checkObjectBytes } from '../../cold/object-store/verify-object.ts';
 import { damageIn, readDocumentOrError } from '../backup/damage.ts';
+import { assertNothingUndone } from './compare-histories.ts';
 import { discardOtherHistory } from './discard-history.ts';
 import { saveOtherHistory } from './saved-histories.ts';
 
 const timeoutMs = 20_000;
 
 /** @throws ObjectStoreError, ServiceError */
-export async function keepHistory(context: ChunkContext, acceptsLoss: boolean): Promise<KeptHistory> {
+export async function keepHistory(
+  context: ChunkContext,
+  { skipDamaged, discardChanges }: KeepRequest,
+): Promise<KeptHistory> {
   const { history, objects, clock } = context;
   const map = await readMapNow(context);
   const { clusterId } = map;
@@ -41,7 +44,9 @@ export async function keepHistory(context: ChunkContext, acceptsLoss: boolean): 
   const shared = await lastSharedToken(context, clusterId, stored);
   if (successor === undefined && shared === undefined) return { state: 'unchanged' };
   const uploads = await uploadMissing(context, shards);
-  if (uploads.lostChunks > 0 && !acceptsLoss) throw lostChunksError(uploads.lostChunks);
+  if (uploads.lostChunks > 0 && !skipDamaged) throw lostChunksError(uploads.lostChunks);
+  if (!discardChanges)
+    await assertNothingUndone(context, { map, shards }, { hasDiverged: shared !== undefined, successor });
   const { timeline } = stored;
   const header = { version: documentVersion, clusterId } as const;
   if (successor !== undefined && successor !== 'unknown') {
@@ -100,24 +105,15 @@ async function uploadMissing(
   shards: readonly ShardRecords[],
 ): Promise<{ readonly uploadedChunks: number; readonly lostChunks: number }> {
   const counts = { uploadedChunks: 0, lostChunks: 0 };
-  for (const shard of shards)
-    for (const held of heldObjects(shard.records)) {
-      const { name } = held.object;
-      if ((await context.objects.head(name, { timeoutMs })) !== undefined) continue;
-      if (await uploadCopy(context, held)) counts.uploadedChunks++;
-      else if (!(await abandonUnfinished(context, shard, name))) counts.lostChunks++;
+  for (const { shard, records } of shards)
+    for (const referenced of referencedObjects(records)) {
+      if ((await context.objects.head(referenced.object.name, { timeoutMs })) !== undefined) continue;
+      if (await uploadCopy(context, referenced)) counts.uploadedChunks++;
+      // The object of a generation or a merge can be written again from its rows or inputs.
+      else if (referenced.kind === 'chunk' || (await repairObject(context, shard, referenced)) !== 'repaired')
+        counts.lostChunks++;
     }
   return counts;
-}
-
-/** The object of a generation or a merge can be written again from its rows or inputs. Returns false for a chunk. */
-async function abandonUnfinished(
-  context: ChunkContext,
-  { shard, records }: ShardRecords,
-  name: string,
-): Promise<boolean> {
-  const unfinished = referencedObjects(records).find(({ kind, object }) => kind !== 'chunk' && object.name === name);
-  return unfinished !== undefined && (await repairObject(context, shard, unfinished)) === 'repaired';
 }
 
 async function uploadCopy(context: ChunkContext, { object, holders }: HeldObject): Promise<boolean> {

@@ -12,7 +12,7 @@ import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
 import type { RestoreContext } from './restore-context.ts';
 import { newestRows, sourcesOf } from './stored-rows.ts';
-import type { Source, Target } from './stored-rows.ts';
+import type { KeyRange, Source, Target } from './stored-rows.ts';
 
 /** A range of routing keys. */
 export type Span = Pick<ShardInfo, 'start' | 'end'>;
@@ -24,6 +24,8 @@ interface ShardRows extends Span {
   readonly sources: readonly Source[];
   /** Set if an object of the shard is lost or was never stored, so that the absence of a row proves nothing. */
   readonly hasGaps?: boolean;
+  /** For a running shard, reads the rows that are not in chunks. The range lies within one namespace. */
+  readonly hotRows?: (range: KeyRange) => SortedRows;
 }
 
 /** The links, or the records of one kind. */
@@ -56,7 +58,7 @@ export async function* tableRows(state: StateRows, table: Table, span: Span = al
     const gte = concatBytes(prefix, compareBytes(shard.start, span.start) > 0 ? shard.start : span.start);
     const lt = compareBytes(endOf(shard), endOf(span)) < 0 ? endOf(shard) : endOf(span);
     if (compareBytes(gte, lt) >= 0) continue;
-    for await (const rows of newestRows(shard.sources, { gte, lt }))
+    for await (const rows of newestRows(shard.sources, { gte, lt }, shard.hotRows?.({ gte, lt })))
       yield rows.map(({ key, value }) => ({ key: key.subarray(prefix.length), value }));
   }
 }

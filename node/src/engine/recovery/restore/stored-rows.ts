@@ -61,8 +61,8 @@ export function digestOf({ object }: Source): string {
 }
 
 /** Yields the newest row of each link or record. The order of the sources is irrelevant, because rows have revisions. */
-export function newestRows(sources: readonly Source[], range: KeyRange): SortedRows {
-  const rows = sources.map((source) => rowsOf(source, range));
+export function newestRows(sources: readonly Source[], range: KeyRange, hotRows?: SortedRows): SortedRows {
+  const rows = [...(hotRows ? [hotRows] : []), ...sources.map((source) => rowsOf(source, range))];
   return mergeRows(rows, { describe: describeStateRow, dropped: () => {}, nothingOlder: () => false });
 }
 

@@ -344,7 +344,7 @@ async function rehearsed() {
 async function keep({ backups, cluster, settle }: Started): Promise<void> {
   const count = namesIn(backups, 'backups/').length;
   await settle(60_000);
-  await during(cluster.chunks, cluster.node.backups.keepHistory({ skipDamaged: false }, timeout));
+  await during(cluster.chunks, cluster.node.backups.keepHistory({ skipDamaged: false, discardChanges: true }, timeout));
   await cluster.chunks.until('the backup', () => namesIn(backups, 'backups/').length > count);
 }
 

@@ -22,6 +22,7 @@ import { timeOf } from './restore-shard.ts';
 import type { ShardTarget } from './restore-shard.ts';
 import type { Change, WithdrawalKind } from './row-changes.ts';
 import { rowsOfState } from './state-rows.ts';
+import type { StateRows } from './state-rows.ts';
 import { accessChanges } from './withdrawn-access.ts';
 import { linkChanges } from './withdrawn-links.ts';
 
@@ -52,18 +53,23 @@ export interface Withdrawals {
   readonly changesOf: ShardTarget['changesOf'];
 }
 
+interface ComparedSource extends Pick<OpenSource, 'context' | 'stored' | 'damaged'> {
+  /** Set for a running cluster, whose rows are not all in objects. */
+  readonly rows?: StateRows;
+}
+
 const listedMax = 200;
 
 /** `copyTo` is the cluster to which the chunks have been copied, if any. @throws RestoreError */
 export async function findWithdrawals(
-  { context, stored, damaged }: OpenSource,
-  options: SourceOptions,
+  { context, stored, damaged, rows }: ComparedSource,
+  options: Pick<SourceOptions, 'exact' | 'historyMs' | 'policy'>,
   copyTo: ClusterId | undefined,
   { states, finalAtMs }: Comparison,
 ): Promise<Withdrawals> {
   if (options.exact === true)
     return { withdrawn: undefined, hosts: undefined, removedLinks: 0, map: stored.map, changesOf: () => [] };
-  const restored = rowsOfState(context, stored.shards, { copyTo, damaged });
+  const restored = rows ?? rowsOfState(context, stored.shards, { copyTo, damaged });
   const maps = states.map((state) => state.map);
   // What is taken from a newer state may be in the formats of that state's feature level.
   const level = Math.max(...maps.map(levelOf));

@@ -41,7 +41,10 @@ export function backupHandlers(backups: Backups): Handlers<typeof backupOperatio
     deleteBackup: async ({ name, cluster }, { options: { deadlineMs } }) =>
       jobJson(await backups.submit({ kind: 'delete', backup: name, cluster }, { deadlineMs })),
     keepHistory: async ({ body }, { options: { deadlineMs } }) =>
-      backups.keepHistory({ skipDamaged: body.skipDamaged ?? false }, { deadlineMs }),
+      backups.keepHistory(
+        { skipDamaged: body.skipDamaged ?? false, discardChanges: body.discardChanges ?? false },
+        { deadlineMs },
+      ),
   };
 }
 

@@ -144,8 +144,8 @@ export class BackupRequests implements Backups {
     return Promise.race([this.#keeping, late.promise]).finally(cancel);
   }
 
-  async #keep({ skipDamaged }: KeepRequest): Promise<KeptHistory> {
-    const kept = await keepHistory(this.#context, skipDamaged).catch(throwIncomplete);
+  async #keep(request: KeepRequest): Promise<KeptHistory> {
+    const kept = await keepHistory(this.#context, request).catch(throwIncomplete);
     if (this.#ports === undefined || (kept.state !== 'kept' && !(await this.#haveBackupsDiverged()))) return kept;
     // The newest backup in the backup store may belong to the other history.
     const { backup } = await this.submit(

@@ -241,7 +241,9 @@ describe('requests', () => {
     const { context, ports } = await start();
     const requests = new BackupRequests({ ...context, mayWrite: () => false }, ports);
     vi.spyOn(context.shards, 'map').mockReturnValue(undefined);
-    await expect(requests.keepHistory({ skipDamaged: false }, call)).rejects.toThrow('startup checks');
+    await expect(requests.keepHistory({ skipDamaged: false, discardChanges: true }, call)).rejects.toThrow(
+      'startup checks',
+    );
     await expect(requests.status(call)).rejects.toThrow(ServiceError);
   });
 });

@@ -2,7 +2,7 @@
 // Test helpers that give one cluster two histories.
 import { defined } from '@shortlink/common/assert.ts';
 import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
-import type { KeptHistory } from '../../../../ports/backups.ts';
+import type { KeepRequest, KeptHistory } from '../../../../ports/backups.ts';
 import { ChunkCluster } from '../../../cold/testing/chunk-cluster.ts';
 import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts';
 import { keysOf, restoreInto } from '../../backup/testing/keys.ts';
@@ -44,9 +44,12 @@ export function pausesOf({ nodes }: ChunkCluster): readonly string[] {
   return nodes.flatMap(({ context }) => context.history.pause ?? []);
 }
 
-export async function keep(chunks: ChunkCluster, skipDamaged = false): Promise<KeptHistory> {
+export async function keep(chunks: ChunkCluster, request: Partial<KeepRequest> = {}): Promise<KeptHistory> {
   const kept = await chunks.atRest(
-    defined(chunks.nodes.at(-1), 'node').backups.keepHistory({ skipDamaged }, noDeadline),
+    defined(chunks.nodes.at(-1), 'node').backups.keepHistory(
+      { skipDamaged: false, discardChanges: false, ...request },
+      noDeadline,
+    ),
   );
   await runFor(chunks);
   return kept;
