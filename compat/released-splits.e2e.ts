@@ -12,13 +12,6 @@ import type { QueryResult } from './tools/questions.ts';
 import { defaultChunkRate, unpackVolumes } from './tools/recorded-volumes.ts';
 import { releasedVersions } from './tools/releases.ts';
 
-/** A page of a ban's scan ends with its shard, so the cursor depends on the shards. */
-function withoutScanCursor({ question, answer }: QueryResult): QueryResult {
-  if (!('path' in question) || !question.path.endsWith(':blockMatching')) return { question, answer };
-  const text = JSON.stringify(answer, (name, value: unknown) => (name === 'nextCursor' ? undefined : value));
-  return { question, answer: JSON.parse(text) };
-}
-
 /** A link that was recorded between its expiry and its collection gets a new revision when it is collected. */
 function withoutPendingExpiry({ question, answer }: QueryResult): QueryResult {
   const omitRevision = (_: string, value: { action?: string; revision?: number; link?: { revision: number } } | null) =>
@@ -32,10 +25,7 @@ it.each(releasedVersions)(
   async (version) => {
     const { data, nodes, env, clockMs, answers: all } = unpackVolumes(version);
     // Skip the recorded cluster view, because it lists the original shards.
-    const answers = all
-      .filter(({ question }) => !('view' in question))
-      .map(withoutScanCursor)
-      .map(withoutPendingExpiry);
+    const answers = all.filter(({ question }) => !('view' in question)).map(withoutPendingExpiry);
     await using cluster = await openVolumes(
       { data, nodes, env: { ...env, ...defaultChunkRate }, basePort: await freeBasePort(nodes) },
       clockMs,

@@ -33,8 +33,10 @@ export function unpackVolumes(version: ReleasedVersion): RecordedVolumes {
   unpackDirectory(join(directory, 'data.tar.zst'), data);
   const signIn = recorded.signIn === undefined ? {} : { ...signInEnv(data, recorded.signIn), ...admitsGuests };
   const unchanged = {
-    answers: unchangedAnswers(recorded.answers, recorded.signIn !== undefined),
-    ...(recorded.restored && { restored: unchangedAnswers(recorded.restored, recorded.signIn !== undefined) }),
+    answers: unchangedAnswers(recorded.answers, recorded.signIn !== undefined).map(withoutScanCursor),
+    ...(recorded.restored && {
+      restored: unchangedAnswers(recorded.restored, recorded.signIn !== undefined).map(withoutScanCursor),
+    }),
   };
   return {
     ...recorded,
@@ -44,4 +46,11 @@ export function unpackVolumes(version: ReleasedVersion): RecordedVolumes {
     env: { ...signIn, ...(recorded.restored && backupEnv(data)) },
     restoredEnv: signIn,
   };
+}
+
+/** Where a page of a ban's scan ends depends on the shards and on the feature level. */
+function withoutScanCursor({ question, answer }: QueryResult): QueryResult {
+  if (!('path' in question) || !question.path.endsWith(':blockMatching')) return { question, answer };
+  const text = JSON.stringify(answer, (name, value: unknown) => (name === 'nextCursor' ? undefined : value));
+  return { question, answer: JSON.parse(text) };
 }
