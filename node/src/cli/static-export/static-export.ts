@@ -10,7 +10,8 @@ import { hasPlaceholder, withRequestPath } from '@shortlink/common/links/url-tem
 import { counted } from '@shortlink/common/text/plural.ts';
 import { exportPages } from '@shortlink/importer/export-links.ts';
 import type { ExportFilter } from '@shortlink/importer/export-links.ts';
-import { hostMatcher, withoutDestinations } from '../../services/links/bans/domain-destinations.ts';
+import { withoutDestinations } from '../../services/links/bans/domain-destinations.ts';
+import { hostMatcher } from '../../services/links/fields/host-lists.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { codeProgress } from './code-progress.ts';
 import { nginxHeader, nginxLocation } from './nginx-config.ts';

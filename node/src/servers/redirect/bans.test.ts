@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Ban } from '../../core/cluster/cluster-map.ts';
 import { resolutionAt } from '../../core/links/reads/resolution.ts';
-import { hostMatcher } from '../../services/links/bans/domain-destinations.ts';
+import { hostMatcher } from '../../services/links/fields/host-lists.ts';
 import { newRedirectService } from '../../services/links/visit/redirect.ts';
 import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
 import { browser, callOptions, startRedirects } from './testing/redirect-fixture.ts';

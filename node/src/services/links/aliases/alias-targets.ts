@@ -13,7 +13,7 @@ import type { Holder } from '../../shared/code-holders.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { isStoppedByBan } from '../bans/banned-links.ts';
+import { isStoppedByBan } from '../fields/banned-links.ts';
 import { withStatus } from '../search/read-links.ts';
 
 /** Returns undefined unless the link is an alias. */

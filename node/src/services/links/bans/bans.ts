@@ -9,13 +9,12 @@ import type { CallOptions } from '../../../ports/shards.ts';
 import { changeMap, readMap } from '../../shared/call-admin.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
-import { canonicalPattern } from '../fields/host-lists.ts';
+import { canonicalPattern, hostMatcher } from '../fields/host-lists.ts';
 import { normalizeHost } from '../fields/link-codes.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { blockMatching } from './block-matching.ts';
 import type { Scan, ScanPage } from './block-matching.ts';
-import { hostMatcher } from './domain-destinations.ts';
 
 /** Failures are ServiceErrors. */
 export interface BanService {

@@ -13,6 +13,7 @@ import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { aliasWarnings } from '../aliases/affected-aliases.ts';
+import { banMatcher } from '../fields/banned-links.ts';
 import { checkDestinations } from '../fields/check-attributes.ts';
 import { HostLists } from '../fields/host-lists.ts';
 import { exportPage } from '../import-export/export-links.ts';
@@ -20,7 +21,6 @@ import type { ExportEntry } from '../import-export/export-links.ts';
 import { blockLink } from '../write/block-link.ts';
 import type { CreateContext } from '../write/new-links.ts';
 import { bannedValues } from '../write/restrictions.ts';
-import { banMatcher } from './banned-links.ts';
 import { isOwnedCursor, ownedLinks } from './owned-links.ts';
 
 export interface Scan extends Ban {

@@ -2,22 +2,10 @@
 // Applies host bans to the destinations and contacts of domains. These cannot be blocked like a link, so they are
 // ignored for as long as the ban exists. The settings are kept, and apply again when the ban is lifted.
 import type { ClusterMap, Domain } from '../../../core/cluster/cluster-map.ts';
-import { HostLists } from '../fields/host-lists.ts';
+import { hostMatcher } from '../fields/host-lists.ts';
 import { bannedValues } from '../write/restrictions.ts';
 
 type Destinations = Pick<Domain, 'rootUrl' | 'notFoundUrl'>;
-
-/** Returns a function that tests whether a URL is on one of these hosts or patterns. */
-export function hostMatcher(patterns: readonly string[]): (url: string | undefined) => boolean {
-  if (patterns.length === 0) return () => false;
-  const hosts = new HostLists({ allowed: [], blocked: patterns });
-  return (url) => url !== undefined && hosts.rejection(hostnameOf(url)) !== undefined;
-}
-
-/** Redirects call this, so the usual form of a URL is not parsed. */
-function hostnameOf(url: string): string {
-  return /^https?:\/\/([a-z][a-z\d.-]*\.[a-z]+)\//.exec(url)?.[1] ?? URL.parse(url)?.hostname ?? '';
-}
 
 export function withoutDestinations<T extends Destinations>(domain: T, isBanned: ReturnType<typeof hostMatcher>): T {
   const allowed = (url: string | undefined): string | undefined => (isBanned(url) ? undefined : url);

@@ -13,7 +13,7 @@ import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
-import { hostMatcher } from '../bans/domain-destinations.ts';
+import { hostMatcher } from '../fields/host-lists.ts';
 import type { SearchService } from '../search/search.ts';
 
 export interface DomainDependencies extends ServiceDependencies {

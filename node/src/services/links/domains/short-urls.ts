@@ -4,7 +4,7 @@
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { BannableLink } from '../../../core/links/reads/resolution.ts';
-import { isStoppedByBan } from '../bans/banned-links.ts';
+import { isStoppedByBan } from '../fields/banned-links.ts';
 import { captorOf } from './public-url.ts';
 import type { DomainMap } from './public-url.ts';
 

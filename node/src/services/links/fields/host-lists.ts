@@ -53,3 +53,15 @@ function matches(patterns: ReadonlySet<string>, host: string): boolean {
 export function canonicalPattern(pattern: string): string {
   return pattern.startsWith('*.') ? `*.${hostNameOf(pattern.slice(2))}` : hostNameOf(pattern);
 }
+
+/** Returns a function that tests whether a URL is on one of these hosts or patterns. */
+export function hostMatcher(patterns: readonly string[]): (url: string | undefined) => boolean {
+  if (patterns.length === 0) return () => false;
+  const hosts = new HostLists({ allowed: [], blocked: patterns });
+  return (url) => url !== undefined && hosts.rejection(hostnameOf(url)) !== undefined;
+}
+
+/** Redirects call this, so the usual form of a URL is not parsed. */
+function hostnameOf(url: string): string {
+  return /^https?:\/\/([a-z][a-z\d.-]*\.[a-z]+)\//.exec(url)?.[1] ?? URL.parse(url)?.hostname ?? '';
+}

@@ -16,7 +16,7 @@ import type { Clock } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { Consistency, ReadOptions, Shards } from '../../../ports/shards.ts';
 import { shardOfCode } from '../../shared/find-shard.ts';
-import { isStoppedByBan } from '../bans/banned-links.ts';
+import { isStoppedByBan } from '../fields/banned-links.ts';
 import type { StaleLinks } from './stale-links.ts';
 
 /** A code's destination, or the reason why it has none. This is plain data, because it is sent between threads. */

@@ -9,7 +9,7 @@ import { requestDedup } from '../../shared/idempotency-keys.ts';
 import { proposeCommand } from '../../shared/propose-command.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import { blockedAliases, targetCodeOf } from '../aliases/alias-targets.ts';
-import { isStoppedByBan } from '../bans/banned-links.ts';
+import { isStoppedByBan } from '../fields/banned-links.ts';
 import type { CreateContext } from './new-links.ts';
 import { revivalError } from './write-rules.ts';
 

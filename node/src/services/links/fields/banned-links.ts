@@ -3,8 +3,7 @@
 // they agree on which links a ban stops.
 import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { BannableLink } from '../../../core/links/reads/resolution.ts';
-import { bannedValues } from '../write/restrictions.ts';
-import { hostMatcher } from './domain-destinations.ts';
+import { hostMatcher } from './host-lists.ts';
 
 /** Returns the destination by which a link matches, which is its own URL if its owner is banned. */
 export type BanMatcher = (link: BannableLink) => string | undefined;
@@ -12,8 +11,9 @@ export type BanMatcher = (link: BannableLink) => string | undefined;
 const stoppingMatchers = new WeakMap<readonly Ban[], BanMatcher>();
 
 export function banMatcher(bans: readonly Ban[]): BanMatcher {
-  const owners = new Set<string | undefined>(bannedValues(bans, 'owner'));
-  const isOnHost = hostMatcher(bannedValues(bans, 'host'));
+  const { owner = [], host = [] } = Object.groupBy(bans, ({ kind }) => kind);
+  const owners = new Set<string | undefined>(owner.map(({ value }) => value));
+  const isOnHost = hostMatcher(host.map(({ value }) => value));
   return ({ creatorId, url, expiredUrl, urlTemplate, rules }) => {
     if (owners.has(creatorId) || isOnHost(url)) return url;
     if (isOnHost(expiredUrl)) return expiredUrl;
