@@ -4,8 +4,8 @@ import { storedCluster } from '../../crd/read-cluster.ts';
 import type { Liveness, Observed } from '../../plan/observed.ts';
 import { node, observe, plan, pod } from '../../plan/testing/examples.ts';
 import { statusOf } from './status.ts';
-import { summaryOf } from './summary.ts';
 import type { StatusInput } from './status.ts';
+import { summaryOf } from './summary.ts';
 
 function status(observed: Observed, spec: object = {}, change: Partial<StatusInput> = {}) {
   const metadata = { name: 'links' };
