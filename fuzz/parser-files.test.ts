@@ -26,6 +26,7 @@ const exempt: Readonly<Record<string, string>> = {
   'node/src/engine/host/departure.ts': ownState,
   'node/src/engine/machines/meta-machine.ts': byEngine,
   'node/src/engine/recovery/restore/inherited-settings.ts': 'ignores a JSON record unless it has the expected shape',
+  'node/src/engine/recovery/restore/missing-ids.ts': 'ignores a JSON record unless it has the expected shape',
   'node/src/engine/recovery/restore/withdrawn-access.ts': 'ignores a JSON record unless it has the expected shape',
   'node/src/engine/storage/directory.ts': ownState,
   'node/src/servers/grpc/raw-service.ts': 'only calls the protobuf library and maps its errors to an error kind',

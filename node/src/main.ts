@@ -164,7 +164,7 @@ async function runUnfenced(config: Config, shared: ProcessParts, reasons: StopRe
 
   await stop;
   const { counts } = listeners;
-  return await shutDown(config, reasons, { ...shared, ops, engine, listeners, counts, chunks, parts, onFatal });
+  return shutDown(config, reasons, { ...shared, ops, engine, listeners, counts, chunks, parts, onFatal });
 }
 
 /** @returns a function that removes the file */
