@@ -13,7 +13,9 @@ spec:
   hostnames:
     - api.example.com
   parentRefs:
-    - name: internal
+    - group: gateway.networking.k8s.io
+      kind: Gateway
+      name: internal
       namespace: gateways
       sectionName: https
   rules: several
@@ -33,11 +35,16 @@ spec:
   hostnames:
     - go.example.com
   parentRefs:
-    - name: public
+    - group: gateway.networking.k8s.io
+      kind: Gateway
+      name: public
   rules:
     - backendRefs:
-        - name: links-redirect
+        - group: ""
+          kind: Service
+          name: links-redirect
           port: 80
+          weight: 1
       matches:
         - path:
             type: PathPrefix
