@@ -159,6 +159,8 @@ test('the import screen warns about ignored columns and missing passwords, and c
   await expectText(page, 'add "Access" to the ignored columns');
   await page.getByText('More settings', { exact: true }).click();
   await field(page, 'Ignored columns').fill('Access');
+  await expectText(page, 'dub.test is not a configured domain');
+  await press(page, 'Merge into the default domain');
   await expectText(page, 'https://example.com/deck');
 
   // The preview reads only the first rows, and the `color` field appears only in later rows.

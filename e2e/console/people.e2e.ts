@@ -74,7 +74,7 @@ test(
     await using resources = new AsyncDisposableStack();
     const { open, singleSignOn, apiWith } = await start(browser, resources);
     const api = apiWith(adminToken);
-    await api.createLink({ body: { code: 'imported', url: 'https://example.com/', creatorId: email } });
+    await api.importLinks({ body: { links: [{ code: 'imported', url: 'https://example.com/', creatorId: email }] } });
     for (const name of ['sales', 'support']) await api.setTeam({ name, body: { members: [email] } });
     const key = await api.createApiKey({ body: { name: 'former', role: 'admin' } });
     await apiWith(key.token).inviteUser({ body: { name: 'Bob Okafor', email: 'bob@example.com', role: 'member' } });

@@ -96,7 +96,7 @@ test('a team corrects a trial import, catches up, and finds its links and clicks
   await capture(admin, 'import-keep-edits', 'so it stays in the trash');
   await field(admin, 'If a code is in use').selectOption({ label: 'Overwrite or restore' });
   await expectText(admin, `To update: ${counted(size - 3)}. To restore: 1 link.`);
-  await capture(admin, 'import-update', 'its code stays reserved');
+  await capture(admin, 'import-update', 'the code stays reserved');
   await press(admin, 'Add brand.example');
   await press(admin, 'Add domain');
   await admin.getByRole('group', { name: 'Domains to add' }).waitFor({ state: 'detached' });

@@ -48,8 +48,8 @@ it('hides a member’s links from other members in search, tags, history and the
 
   expect((await ann.searchLinks({ q: 'example' })).links).toMatchObject([{ code: 'ann' }]);
   expect((await ann.listTags()).tags).toEqual([{ tag: 'shared', count: 1 }]);
-  expect((await ann.searchLinks({ creatorId: 'bob' })).links).toEqual([]);
-  expect((await ann.listTags({ creatorId: 'bob' })).tags).toEqual([]);
+  await expect(ann.searchLinks({ creatorId: 'bob' })).rejects.toMatchObject({ status: 403 });
+  await expect(ann.listTags({ creatorId: 'bob' })).rejects.toMatchObject({ status: 403 });
   expect((await ann.listTrash()).links).toEqual([]);
   await expect(ann.listTrash({ creatorId: 'bob' })).rejects.toMatchObject({ status: 403 });
   for (const code of ['bob', 'bob-deleted']) {
