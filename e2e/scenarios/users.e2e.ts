@@ -69,7 +69,7 @@ it(
     await lost.kill();
 
     const data = join(folder, 'restored');
-    // Any other restore of the newest state ends all sessions.
+    // Any other restore after a crash ends all sessions.
     const flags = ['--from', store.url, '--exact', '--data', data, '--nodes', '1', '--base-port', String(basePort)];
     const rebuilt = await cli(lost, 'cluster', 'rebuild', ...flags, ...set.flatMap((one) => ['--set', one]));
     expect(rebuilt).toMatchObject({ exitCode: 0 });

@@ -51,7 +51,7 @@ function comparisonText(withdrawn: Withdrawn | undefined): string {
     return `The old cluster’s final state is not known, so all sessions end. ${linkRollbackWarning}`;
   return (
     `Access that was withdrawn until ${new Date(comparedUntilMs).toISOString()} stays withdrawn, while other edits ` +
-    'and deletions are undone. If the old cluster accepted writes after that time, repeat the withdrawals among them.'
+    'and deletions since the restored state are undone. If the old cluster accepted writes after that time, repeat the withdrawals among them.'
   );
 }
 

@@ -39,8 +39,9 @@ export async function awaitFinalCheckpoints(context: ChunkContext, timeoutMs: nu
   const reasons = Promise.all(groups.map(async ({ id }) => wait(id).catch(reasonOf)));
   try {
     const reason = await Promise.race([reasons.then((all) => all.find((one) => one !== undefined)), expiry.promise]);
+    const revisionOf = async (shard: ShardId): Promise<number> => storedRevision(context, map.clusterId, shard);
     // A missing marker loses no write. It only makes a restore end all sessions.
-    if (reason === undefined) await markStopped(context, map).catch(reasonOf);
+    if (reason === undefined) await markStopped(context, map, revisionOf).catch(reasonOf);
     return reason;
   } finally {
     isOver.now = true;

@@ -44,8 +44,7 @@ export class HistoryWatch {
     if (nowMs >= this.#removeMarkerAtMs && this.#context.mayWrite()) {
       this.#removeMarkerAtMs = nowMs + this.#probeEveryMs;
       this.#checks.start('removing the marker of the last stop', async () => {
-        await removeStopMarker(this.#context, clusterId);
-        this.#removeMarkerAtMs = Infinity;
+        if (await removeStopMarker(this.#context, clusterId)) this.#removeMarkerAtMs = Infinity;
       });
     }
     const isSettled = this.#isOwn && history.pause === undefined;

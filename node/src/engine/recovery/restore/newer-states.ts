@@ -79,6 +79,8 @@ export class NewerStates {
         if (state !== undefined) states.push(state);
         if (!(state?.isDamaged ?? candidate.problems.length > 0)) intact.push(candidate);
       };
+      const restored = await this.#restoredIfFinal(source);
+      if (restored !== undefined) await add(restored);
       for (const cluster of plan.newerClusters) {
         const candidate = await readCandidate(source, cluster);
         if (candidate !== undefined) await add(candidate);
@@ -93,8 +95,12 @@ export class NewerStates {
       for (const { manifest } of lastKnown) await add(candidateOfBackup(source, manifest));
       // A backup is never final, because its cluster went on running (M-I24).
       const mayLackWrites = lastKnown.length > 0 || plan.hasUnseenSuccessor || onVolume?.volume?.isFinal === false;
-      const final = new Set(intact.filter((one) => one.isFinal === true).map(({ map }) => map.clusterId));
-      const haveEnded = own.some((one) => one.isFinal === true) && intact.every(({ map }) => final.has(map.clusterId));
+      // A mirror may end at a stop after which the cluster ran again.
+      const isLast = (one: Candidate): boolean =>
+        one.isFinal === true &&
+        intact.every((other) => other.map.clusterId !== one.map.clusterId || !hasLaterWrites(other, one));
+      const final = new Set(intact.filter(isLast).map(({ map }) => map.clusterId));
+      const haveEnded = own.some(isLast) && intact.every(({ map }) => final.has(map.clusterId));
       const isFinal = haveEnded && !mayLackWrites && states.every(({ isDamaged }) => !isDamaged);
       const countOf = ({ map }: NewerState): number => rebuiltOf(map).count;
       const withBases: NewerState[] = [];
@@ -108,6 +114,13 @@ export class NewerStates {
         finalAtMs: isFinal ? Math.max(...intact.map(lastCheckpointMs)) : undefined,
       };
     });
+  }
+
+  /** The latest state of a cluster that has stopped cleanly confirms its own sessions. */
+  async #restoredIfFinal({ context, stored, named }: OpenSource): Promise<Candidate | undefined> {
+    const isLatest = named === undefined && this.#options.atMs === undefined;
+    if (!isLatest || this.#options.exact === true || !(await hasStopped(context.from, stored))) return undefined;
+    return { ...stored, store: context.from, hasLaterRows: false, isNewer: false, isFinal: true };
   }
 
   /** Returns undefined if the volume neither has writes that `inStores` lack, nor shows that there are none. */
@@ -236,7 +249,7 @@ async function readCandidate({ context, stored }: OpenSource, cluster: NewerClus
   const hasLaterRows = !isOwn || hasLaterWrites(state, stored);
   const { epoch } = state.map;
   const mayBeNewer = epoch > stored.map.epoch || (epoch === stored.map.epoch && problems.length > 0);
-  const isFinal = await hasStopped(store, state.map);
+  const isFinal = await hasStopped(store, state);
   return { ...state, problems, store, hasLaterRows, isNewer: hasLaterRows || mayBeNewer, isFinal };
 }
 

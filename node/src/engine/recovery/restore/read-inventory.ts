@@ -9,12 +9,19 @@ import {
   manifestsPrefix,
 } from '../../../core/backup/backup-names.ts';
 import type { BackupManifest } from '../../../core/backup/manifests.ts';
-import { currentClusters, lastBackups, readableBackups, successorsOf } from '../../../core/backup/restore/inventory.ts';
+import {
+  currentClusters,
+  findCluster,
+  lastBackups,
+  readableBackups,
+  successorsOf,
+} from '../../../core/backup/restore/inventory.ts';
 import type { Backups, Catalog, Inventory, ListedCluster, Listing } from '../../../core/backup/restore/inventory.ts';
 import { relatedUrls } from '../../../core/backup/restore/relatives.ts';
 import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
 import type { StoredCluster } from '../../../core/backup/restore/stored-state.ts';
 import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
+import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { listObjects, listSequence } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { readMarkers } from '../../cold/object-store/supersession.ts';
@@ -87,10 +94,18 @@ export async function withRelatedPlaces(
   return extended;
 }
 
+/** @throws ObjectStoreError if the store cannot be listed, or rejects the reads that a comparison needs. */
 async function readOther({ openOther }: RestoreContext, url: string, own: ClusterId): Promise<Listing | undefined> {
   const store = await openOther?.(url);
-  await store?.objects.list({ prefix: manifestsPrefix(own), limit: 1 }, { timeoutMs: probeTimeoutMs });
-  return store && readListing(store, url, [own]);
+  if (store === undefined) return undefined;
+  await store.objects.list({ prefix: manifestsPrefix(own), limit: 1 }, { timeoutMs: probeTimeoutMs });
+  const listing = await readListing(store, url, [own]);
+  // A store in which only a successor has run does not have the restored cluster.
+  const map = findCluster(listing, own)?.map;
+  const maps = map === undefined ? listing.clusters.map((one) => one.map) : [map];
+  const rejections = maps.filter((one) => one instanceof ObjectStoreError).filter(({ retryable }) => !retryable);
+  if (rejections[0] !== undefined && rejections.length === maps.length) throw rejections[0];
+  return listing;
 }
 
 /** Returns the store from which a backup is restored. */

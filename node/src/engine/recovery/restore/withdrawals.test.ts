@@ -277,13 +277,13 @@ it('a backup is compared with the object store that it came from, which may be g
   expect(gone.report.problems).toEqual([expect.stringMatching(/s3:..objects cannot be read.*no such bucket/)]);
 });
 
-it('an exact restore revives everything, and any other without a newer state ends all sessions', async () => {
+it('an exact restore revives everything, and any other without a final state ends all sessions', async () => {
   const old = await changedCluster(false);
   const blind = await restore(old, old.backups, new MemoryBucket(), { backup: 'first' });
   expect(blind.report.withdrawn).toEqual({ lists: { sessions: { count: 2, items: expect.any(Array) } } });
   expect(await blind.sessionCount('stays')).toBe(0);
   const latest = await restore(old, old.objects, new MemoryBucket(), { copy: true });
-  expect(await latest.sessionCount('stays')).toBe(0);
+  expect([await latest.sessionCount('stays'), await latest.sessionCount('leaves')]).toEqual([1, 0]);
 
   const exact = await restore(old, old.backups, old.objects, { backup: 'first', takeOver: true, exact: true });
   expect(exact.report).toMatchObject({ withdrawn: undefined, links: 6 });

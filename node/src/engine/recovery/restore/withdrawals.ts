@@ -65,11 +65,13 @@ export async function findWithdrawals(
   { context, stored, damaged, rows }: ComparedSource,
   options: Pick<SourceOptions, 'exact' | 'historyMs' | 'policy'>,
   copyTo: ClusterId | undefined,
-  { states, finalAtMs }: Comparison,
+  { states, finalAtMs: stoppedAtMs }: Comparison,
 ): Promise<Withdrawals> {
   if (options.exact === true)
     return { withdrawn: undefined, hosts: undefined, removedLinks: 0, map: stored.map, changesOf: () => [] };
   const restored = rows ?? rowsOfState(context, stored.shards, { copyTo, damaged });
+  // A lost chunk may have recorded the end of a session.
+  const finalAtMs = damaged.size === 0 ? stoppedAtMs : undefined;
   const maps = states.map((state) => state.map);
   // What is taken from a newer state may be in the formats of that state's feature level.
   const level = Math.max(...maps.map(levelOf));
