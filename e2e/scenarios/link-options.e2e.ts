@@ -142,9 +142,10 @@ it('link options, visit counts and purges survive a Raft snapshot, a salvage and
   expect(salvage).toContain('used up work again');
   await survivor.kill();
   const salvaged = /^shortlink cluster rebuild (.*)$/m.exec(salvage)?.[1]?.replace(' --data DIR', '').split(' ');
+  // Without --exact, the restore of the backup would find the later link in the object store.
   for (const [source = [], lateStatus] of [
     [salvaged, 410],
-    [['--from', backups.url, '--backup', 'all'], 404],
+    [['--from', backups.url, '--backup', 'all', '--exact'], 404],
   ] as const) {
     const place = { data: join(lost.data, `new-${lateStatus}`), basePort: await freeBasePort(1), nodes: 1 };
     const flags = ['--data', place.data, '--nodes', '1', '--base-port', `${place.basePort}`];
