@@ -168,6 +168,16 @@ export interface RestoredState {
   readonly clusterId: ClusterId;
   readonly atMs?: number | undefined;
   readonly backup?: string | undefined;
+  /** Identifies the newer states from which the restore took withdrawals. */
+  readonly compared?: readonly string[] | undefined;
+  /** The last revision that the restore wrote in each shard, in key order. */
+  readonly revisions?: readonly RangeRevision[] | undefined;
+}
+
+/** A revision in the range of routing keys that begins at `start`, which is in hexadecimal. */
+export interface RangeRevision {
+  readonly start: string;
+  readonly revision: number;
 }
 
 /**

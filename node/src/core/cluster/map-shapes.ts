@@ -24,6 +24,7 @@ import type {
   DeniedTokens,
   Domain,
   NodeDescription,
+  RangeRevision,
   Rebuilt,
   Regions,
   ReplicaInfo,
@@ -73,7 +74,13 @@ const isPolicy = hasFields<ClusterPolicy>({
       hasIdRecords: isOptional(isFlag),
       sources: isOptional(
         isListOf(
-          hasFields<RestoredState>({ clusterId: isText, atMs: isOptional(isCount), backup: isOptional(isText) }),
+          hasFields<RestoredState>({
+            clusterId: isText,
+            atMs: isOptional(isCount),
+            backup: isOptional(isText),
+            compared: isOptional(isListOf(isText)),
+            revisions: isOptional(isListOf(hasFields<RangeRevision>({ start: isText, revision: isCount }))),
+          }),
         ),
       ),
     }),

@@ -28,6 +28,10 @@ async function rolledBack(change: (other: Started, key: string) => Promise<unkno
   for (const code of ['cold', 'purged']) await other.create(code);
   await other.cluster.upload();
   await other.create('hot');
+  await other.signIn('ann');
+  await other.create('freed');
+  await other.run(other.links.setBlocked('freed', true, timeout));
+  await other.create('last');
   await other.settle();
   const platters = chunks.cluster.platters.map((platter) => platter.fork());
   await change(other, key);
@@ -95,6 +99,26 @@ describe('a cluster with another history (M-I26)', () => {
     expect(await keep(chunks)).toMatchObject({ state: 'kept' });
   });
 
+  it('lists a withdrawal even if it has since rewritten the same record more often', async () => {
+    const { running, key, chunks } = await rolledBack(async ({ run, links, apiKeys, sessions }, id) => {
+      await run(links.setBlocked('hot', true, timeout));
+      await run(apiKeys.delete(id, timeout));
+      await run(sessions.deleteAll('ann', timeout));
+    });
+    await runFor(chunks);
+    for (let i = 0; i < 10; i++) await running.run(running.links.update('hot', { url: `${url}${i}` }, timeout));
+    await running.run(running.apiKeys.update(key, { requestsPerMinute: 60 }, timeout));
+    await expect(keep(chunks)).rejects.toThrow(/keys: .* is revoked\n.*sessions: .* of ann\n.*blocks: hot\n/);
+  });
+
+  it('needs no consent for its own later sessions, or for a block that it has lifted', async () => {
+    const { running, chunks } = await rolledBack(async (other) => other.cluster.write(kvPut('key', 'value')));
+    await runFor(chunks);
+    await running.signIn('bob');
+    await running.run(running.links.setBlocked('freed', false, timeout));
+    expect(await keep(chunks)).toMatchObject({ state: 'kept' });
+  });
+
   it('needs consent if the other history is unreadable', async () => {
     let own: readonly string[] = [];
     const { chunks } = await rolledBack(async (other) => {
@@ -148,4 +172,15 @@ it.for([
   await successor.settle();
   await expect(keep(chunks)).rejects.toThrow(expected);
   expect(await keep(chunks, { discardChanges: true })).toMatchObject({ successor: successor.report.clusterId });
+});
+
+it('a superseded cluster needs no consent for the sessions that the restore has ended or never had', async () => {
+  const old = await start();
+  const { chunks } = old.cluster;
+  await old.signIn('ann');
+  await old.settle();
+  const successor = await restore(old, chunks.bucket, chunks.bucket, { takeOver: true });
+  await successor.settle();
+  await old.signIn('bob');
+  expect(await keep(chunks)).toMatchObject({ successor: successor.report.clusterId });
 });

@@ -14,6 +14,8 @@ import { readWithin } from '../../../ports/deadline.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { readDocumentOrError } from '../backup/damage.ts';
 import { hasManifest } from '../backup/find-clusters.ts';
+import { divergence } from '../restore/forks.ts';
+import { comparing } from '../restore/newer-states.ts';
 import type { NewerState } from '../restore/newer-states.ts';
 import { readBackup } from '../restore/read-backup.ts';
 import type { RestoreContext } from '../restore/restore-context.ts';
@@ -90,8 +92,12 @@ async function differences(
   }));
   const unstored = map.shards.map((info) => ({ info, manifest: undefined, checkpoint: undefined }));
   const stored = { map, shards: unstored, problems: [], lostManifests: [] };
-  // With a final state, only the sessions that the other history lacks are listed.
-  const comparison = { states, finalAtMs: chunks.clock.nowMs() };
+  const withFork = async (state: NewerState): Promise<NewerState> =>
+    state.map.clusterId === map.clusterId
+      ? { ...state, fork: await comparing(async () => divergence(rows, state.rowsBeside(rows))) }
+      : state;
+  // With a final state, only the sessions that the other history has ended are listed.
+  const comparison = { states: await Promise.all(states.map(withFork)), finalAtMs: chunks.clock.nowMs() };
   const { withdrawn } = await findWithdrawals({ ...inPlace, context, stored, rows }, {}, undefined, comparison);
   return Object.entries(withdrawn?.lists ?? {}).map(([kind, list]) => `  ${kind}: ${listText(list)}`);
 }

@@ -77,7 +77,7 @@ function withHostsOf(restored: ClusterMap, newer: readonly NewerMap[]): ClusterM
   return withLostHosts(restored, lostHosts(restored, maps));
 }
 
-export function hasBan(bans: readonly Ban[] | undefined, ban: Ban): boolean {
+function hasBan(bans: readonly Ban[] | undefined, ban: Ban): boolean {
   return bans?.some((one) => isSameBan(one, ban)) === true;
 }
 

@@ -15,6 +15,8 @@ import type { BackupStore } from '../../cold/object-store/documents.ts';
 import { isDamage } from '../../cold/object-store/object-source.ts';
 import { readBackupManifest } from '../backup/catalog.ts';
 import { hasStopped } from '../backup/stop-markers.ts';
+import { stampOf } from './forks.ts';
+import type { Fork } from './forks.ts';
 import { irreparableDamage, isReplaced, placeInStore, withSpares } from './intact-copies.ts';
 import type { SourceStore } from './intact-copies.ts';
 import { VolumeReader } from './old-volume.ts';
@@ -37,6 +39,9 @@ export interface NewerState {
   readonly rowsBeside: (restored: StateRows) => StateRows;
   /** For a successor, the state from which it was restored. Only its differences from that state are its own decisions. */
   readonly base?: NewerState | undefined;
+  readonly fork?: Fork | undefined;
+  /** Set if it has later rows. See `stampOf`. */
+  readonly stamp?: string | undefined;
 }
 
 export interface Comparison {
@@ -104,11 +109,10 @@ export class NewerStates {
       const isFinal = haveEnded && !mayLackWrites && states.every(({ isDamaged }) => !isDamaged);
       const countOf = ({ map }: NewerState): number => rebuiltOf(map).count;
       const withBases: NewerState[] = [];
-      for (const state of states)
-        withBases.push({
-          ...state,
-          base: await unlessUnreadable(async () => this.#readBase(source, state.map, intact)),
-        });
+      for (const state of states) {
+        const base = await unlessUnreadable(async () => this.#readBase(source, state.map, intact));
+        withBases.push({ ...state, base, fork: base && forkOf(state.map, stored, intact) });
+      }
       return {
         states: withBases.toSorted((a, b) => countOf(a) - countOf(b) || a.map.epoch - b.map.epoch),
         finalAtMs: isFinal ? Math.max(...intact.map(lastCheckpointMs)) : undefined,
@@ -194,8 +198,22 @@ export class NewerStates {
         return { ...shard.info, sources, hasGaps };
       });
     };
-    return { map, hasLaterRows, isDamaged: problems.length > 0, rowsBeside };
+    return {
+      map,
+      hasLaterRows,
+      isDamaged: problems.length > 0,
+      rowsBeside,
+      stamp: hasLaterRows ? stampOf(candidate) : undefined,
+    };
   }
+}
+
+/** The rows that a restore wrote may be the last trace of a withdrawal, unless the states that it compared are read again. */
+function forkOf(successor: ClusterMap, restored: StoredCluster, intact: readonly Candidate[]): Fork | undefined {
+  const { compared, revisions } =
+    rebuiltOf(successor).sources?.find((one) => one.clusterId === restored.map.clusterId) ?? {};
+  const stamps = new Set([restored, ...intact].map(stampOf));
+  return revisions && compared?.every((stamp) => stamps.has(stamp)) ? { revisions } : undefined;
 }
 
 function lastCheckpointMs({ shards }: Candidate): number {

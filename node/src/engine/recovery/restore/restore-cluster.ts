@@ -3,6 +3,7 @@
 // (`read-inventory.ts`), decides from that inventory (`core/backup/restore/plan-restore.ts`), and then acts in the numbered
 // stages of `restoreCluster`. A dry run ends before the first write.
 import { assert, defined } from '@shortlink/common/assert.ts';
+import { toHex } from '@shortlink/common/bytes.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
 import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
 import { clusterManifestName } from '../../../core/backup/backup-names.ts';
@@ -12,7 +13,7 @@ import type { SourceOptions } from '../../../core/backup/restore/source-options.
 import type { StoredCluster, StoredShard } from '../../../core/backup/restore/stored-state.ts';
 import { withRestoredCaches } from '../../../core/cluster/apply-caches.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
-import type { ClusterMap, ClusterPolicy, RestoredState } from '../../../core/cluster/cluster-map.ts';
+import type { ClusterMap, ClusterPolicy, Rebuilt, RestoredState } from '../../../core/cluster/cluster-map.ts';
 import { initializeWithRanges } from '../../../core/cluster/initialize.ts';
 import { emptyMetaState } from '../../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../../core/cluster/meta-state.ts';
@@ -25,6 +26,7 @@ import { keptFields } from './map-rules.ts';
 import { missingIdEntries } from './missing-ids.ts';
 import { NewVolumes } from './new-volumes.ts';
 import { NewerStates } from './newer-states.ts';
+import type { Comparison } from './newer-states.ts';
 import { openSource, reopenSource } from './open-source.ts';
 import type { OpenSource } from './open-source.ts';
 import { readInventory } from './read-inventory.ts';
@@ -122,13 +124,15 @@ export async function restoreCluster(given: RestoreContext, options: RestoreOpti
   // 5. Write each shard's rows to the new volumes, followed by what stays withdrawn and the missing external IDs.
   const { rebuilt, revision, problems } = await countRestores(source, clusterId);
   const idEntries = await missingIdEntries(source, copyTo, withdrawals.purged);
-  const findings = levelOf(withdrawals.map) >= sourcesLevel && {
-    sources: sourcesAfter(source, options),
-    hasIdRecords: idEntries !== undefined,
-  };
+  const findings = (written: readonly ShardReport[]) =>
+    levelOf(withdrawals.map) >= sourcesLevel && {
+      sources: sourcesAfter(source, options, newer, written),
+      hasIdRecords: idEntries !== undefined,
+    };
   const { volumes, map, shards } = await writeVolumes(context, { ...stored, map: withdrawals.map }, options, {
     clusterId,
-    policy: { ...options.policy, rebuilt: { ...rebuilt, ...(copy && { isCopy: true }), ...findings } },
+    policy: { ...options.policy },
+    rebuiltAfter: (written) => ({ ...rebuilt, ...(copy && { isCopy: true }), ...findings(written) }),
     copyTo,
     damaged: source.damaged,
     usedRevision: Math.max(revision, await laterRevision(source, options)),
@@ -155,16 +159,27 @@ export async function restoreCluster(given: RestoreContext, options: RestoreOpti
 }
 
 /** A later restore needs these to tell the new cluster's own changes from what this restore has rolled back. */
-function sourcesAfter({ stored, named }: OpenSource, options: SourceOptions): readonly RestoredState[] {
+function sourcesAfter(
+  { stored, named }: OpenSource,
+  options: SourceOptions,
+  { states }: Comparison,
+  written: readonly ShardReport[],
+): readonly RestoredState[] {
   const atMs = named?.startedAtMs ?? options.atMs;
   const source = { clusterId: stored.map.clusterId, atMs: atMs && Math.floor(atMs), backup: named?.name };
-  return [...(rebuiltOf(stored.map).sources ?? []), source].slice(-sourcesMax);
+  const compared = states.flatMap(({ stamp }) => stamp ?? []);
+  const revisions = stored.shards.map(({ info }, i) => ({
+    start: toHex(info.start),
+    revision: defined(written[i], 'a written shard').revision,
+  }));
+  return [...(rebuiltOf(stored.map).sources ?? []), { ...source, compared, revisions }].slice(-sourcesMax);
 }
 
 interface NewCluster extends Omit<ShardTarget, 'info'> {
   readonly clusterId: ClusterId;
   /** Settings that override those of the old cluster. */
   readonly policy: Partial<ClusterPolicy>;
+  readonly rebuiltAfter: (written: readonly ShardReport[]) => Rebuilt;
 }
 
 async function writeVolumes(
@@ -180,12 +195,12 @@ async function writeVolumes(
     : undefined;
   const volumes = new NewVolumes(await options.openVolumes(), options.nodes, context.random);
   const state = newState(stored, { ...target, from: stored.map.clusterId, nodes: volumes.nodes });
-  const map = defined(state.map, 'map of a new cluster');
+  const initial = defined(state.map, 'map of a new cluster');
   const shards: ShardReport[] = [];
   for (const shard of stored.shards) {
     context.onProgress('shards written', shards.length, stored.shards.length);
     const info = defined(
-      map.shards.find(({ id }) => id === shard.info.id),
+      initial.shards.find(({ id }) => id === shard.info.id),
       `shard ${shard.info.id} of the new cluster`,
     );
     const ready = staged?.get(info.id);
@@ -194,7 +209,8 @@ async function writeVolumes(
     const restored = ready ?? (await restoreShard(context, volumes, shard, { ...target, info }));
     shards.push(reportOf(shard, target.damaged, restored));
   }
-  volumes.bootstrapMeta(map.meta, state);
+  const map = { ...initial, policy: { ...initial.policy, rebuilt: target.rebuiltAfter(shards) } };
+  volumes.bootstrapMeta(map.meta, { ...state, map });
   return { volumes, map, shards };
 }
 

@@ -21,3 +21,16 @@ it('a restored ban stops its links if it did so in the backup or in a newer stat
   ]);
   expect(restored.report.withdrawn?.lists.bans?.items).toEqual(['owner tightened', 'owner later']);
 });
+
+it('a link that the restored state has kept despite a ban is not blocked', async () => {
+  const old = await start();
+  const codes = ['deleted', 'disabled'];
+  for (const code of codes) await old.create(code, { url: 'https://kept.test/' });
+  await old.run(old.bans.add({ kind: 'host', value: 'kept.test' }, timeout));
+  await old.backUp('first');
+  await old.run(old.links.delete('deleted', timeout));
+  await old.run(old.links.update('disabled', { disabled: true }, timeout));
+  await old.settle();
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  for (const code of codes) expect(await restored.link(code)).toMatchObject({ disabled: false });
+});

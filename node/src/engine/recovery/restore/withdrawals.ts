@@ -11,10 +11,11 @@ import { levelOf, shardOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { erasedRecords } from './erased-records.ts';
 import type { Erased } from './erased-records.ts';
+import { lastRestoreOf } from './forks.ts';
 import { banFinder } from './link-protections.ts';
 import { lostHosts } from './lost-hosts.ts';
 import type { LostHost } from './lost-hosts.ts';
-import { coversBan, hasBan, remainingMap } from './map-rules.ts';
+import { coversBan, remainingMap } from './map-rules.ts';
 import { comparing } from './newer-states.ts';
 import type { Comparison } from './newer-states.ts';
 import type { OpenSource } from './open-source.ts';
@@ -80,25 +81,33 @@ export async function findWithdrawals(
   const withRows = states.filter(({ hasLaterRows }) => hasLaterRows);
   const nowMs = Math.floor(context.clock.nowMs());
   const newer = withRows.map((state) => state.rowsBeside(restored));
-  const comparison = { restored, newer, bases: withRows.map(({ base }) => base?.rowsBeside(restored)), nowMs };
+  const comparison = {
+    restored,
+    newer,
+    bases: withRows.map(({ base }) => base?.rowsBeside(restored)),
+    forks: withRows.map(({ fork }) => fork),
+    nowMs,
+  };
   const sha256 = (bytes: Uint8Array): Uint8Array => context.from.codec.sha256Of(bytes);
+  const sessionForks = rows && withRows.map((state) => state.fork ?? lastRestoreOf(state.map));
   const access = await comparing(async () =>
-    accessChanges({ ...comparison, endsAllSessions: finalAtMs === undefined, sha256 }),
+    accessChanges({ ...comparison, endsAllSessions: finalAtMs === undefined, sessionForks, sha256 }),
   );
   const accessByShard = Map.groupBy(access, ({ id }) => shardOf(map, utf8(id))?.id);
   const trashMs = options.historyMs ?? 0;
   const reusesCodes = options.policy?.reuseDeadCodes ?? map.policy.reuseDeadCodes;
   const keptMap = remainingMap(map, states);
   const { bans = [], domains = [] } = keptMap;
-  // A ban that every newer state has lifted is restored like any setting, and blocks no further links.
-  const bansOf = banFinder(bans.filter((ban) => maps.some((one) => hasBan(one.bans, ban))));
+  // The restored state has already applied its own bans, or has kept their links on purpose.
+  const laterBans = bans.filter((ban) => !coversBan(map.bans, ban));
+  const bansOf = banFinder(laterBans);
   const erased: Erased = { codes: new Set(), owners: new Set() };
   async function* changesOf(shard: StoredShard): AsyncGenerator<readonly Change[]> {
     yield accessByShard.get(shard.info.id) ?? [];
     yield* linkChanges({ ...comparison, shardTimeMs: timeOf(shard), trashMs, reusesCodes, bansOf }, shard.info, erased);
   }
   const tally = new Tally();
-  for (const ban of bans) if (!coversBan(map.bans, ban)) tally.list('bans', `${ban.kind} ${ban.value}`);
+  for (const ban of laterBans) tally.list('bans', `${ban.kind} ${ban.value}`);
   for (const domain of domains) if (!map.domains?.includes(domain)) tally.list('domains', domain.name);
   await comparing(async () => {
     for (const [i, shard] of stored.shards.entries()) {

@@ -34,6 +34,8 @@ import {
   remainingWebhooks,
 } from './access-rules.ts';
 import { keyText, personText, reportText, teamText, webhooksText, nameOf } from './access-texts.ts';
+import { precedes } from './forks.ts';
+import type { Fork } from './forks.ts';
 import type { AccessKind } from './record-rules.ts';
 import { changedRecord } from './row-changes.ts';
 import type { Change, WithdrawalKind } from './row-changes.ts';
@@ -45,7 +47,10 @@ export interface AccessComparison {
   readonly newer: readonly StateRows[];
   /** For each newer state that a restore created, the state from which it began. */
   readonly bases: readonly (StateRows | undefined)[];
+  readonly forks: readonly (Fork | undefined)[];
   readonly endsAllSessions: boolean;
+  /** Set if `restored` is a running cluster. Only the sessions that people have ended since these forks then count. */
+  readonly sessionForks: readonly Fork[] | undefined;
   readonly nowMs: number;
   readonly sha256: (bytes: Uint8Array) => Uint8Array;
 }
@@ -164,14 +169,16 @@ async function changesBy<T>(
   const { shape } = rule;
   const restored = await versionsIn(comparison.restored, table, shape);
   const results = new Map<string, Content<T>>();
-  for (const history of histories) {
+  for (const [i, history] of histories.entries()) {
+    const fork = comparison.forks[i];
     const state = await versionsIn(history.rows, table, shape);
     const base = history.base && (await versionsIn(history.base, table, shape));
     for (const id of new Set([...restored.keys(), ...state.keys()])) {
       const own = restored.get(id);
       const newer = state.get(id);
       const isFinal = newer?.value !== undefined && rule.isFinal?.(newer.value) === true;
-      if (newer !== undefined && newer.revision <= (own?.revision ?? 0) && !isFinal) continue;
+      const isLater = newer === undefined || newer.revision > (own?.revision ?? 0) || fork?.isDiverged === true;
+      if (!isFinal && (!isLater || (newer !== undefined && precedes(fork, id, newer.revision)))) continue;
       const current = results.get(id) ?? own ?? absent;
       const later = laterContent(current, newer ?? absent, base && (base.get(id) ?? absent));
       const result = remainingContent(rule, current, later, state);
@@ -252,15 +259,24 @@ async function deactivations({ restored, newer, sha256 }: AccessComparison): Pro
   };
 }
 
-/** Ending a session costs little, so it needs no proof that a newer state has had it. */
+/** Ending a session costs little, so a restore needs no proof that a newer state has had it. */
 async function endedSessions(comparison: AccessComparison): Promise<readonly AccessChange[]> {
-  const { restored, newer, endsAllSessions, nowMs } = comparison;
+  const { restored, newer, endsAllSessions, sessionForks, nowMs } = comparison;
   const hasParent = hasFields<{ parentId: string }>({ parentId: isText });
   const changes: AccessChange[] = [];
   for await (const rows of alignRows([restored, ...newer].map((state) => tableRows(state, 'session')))) {
     for (const { id, values } of rows) {
-      const [session, ...others] = values.map(decodeRecordRow);
-      if (session === undefined || (!endsAllSessions && !others.includes(undefined))) continue;
+      const session = decodeRecordRow(values[0]);
+      if (session === undefined) continue;
+      const hasEnded = (row: Uint8Array | undefined, i: number): boolean => {
+        if (decodeRecordRow(row) !== undefined) return false;
+        const fork = sessionForks?.[i];
+        if (fork === undefined) return true;
+        if (row !== undefined) return !precedes(fork, id, decodeKvValue(row).revision);
+        // A merge of chunks may have dropped the tombstone.
+        return fork.isDiverged === true && precedes(fork, id, session.revision);
+      };
+      if (!endsAllSessions && !values.slice(1).some(hasEnded)) continue;
       const item = `${id} of ${readShape(session.value, hasParent)?.parentId}`;
       const place = { table: 'session', id, before: values[0] } as const;
       const listed = unexpired(session, nowMs) ? [{ kind: 'sessions', item } as const] : [];

@@ -22,6 +22,8 @@ import type { RecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import { isOverviewSeries } from '../../../core/statemachine/rows/series-row.ts';
 import { differingRows } from './differing-rows.ts';
 import type { Erased } from './erased-records.ts';
+import { precedes } from './forks.ts';
+import type { Fork } from './forks.ts';
 import type { ChangedRow } from './hot-rows.ts';
 import { keptProtections, protectionKinds } from './link-protections.ts';
 import type { BanFinder } from './link-protections.ts';
@@ -35,6 +37,7 @@ export interface LinkComparison {
   readonly newer: readonly StateRows[];
   /** For each newer state that a restore created, the state from which it began. */
   readonly bases: readonly (StateRows | undefined)[];
+  readonly forks: readonly (Fork | undefined)[];
   readonly nowMs: number;
   /** The time of the restored shard. */
   readonly shardTimeMs: number;
@@ -56,8 +59,9 @@ interface StoredLink {
   readonly visits: number;
   /** The revision of the purge marker, or 0. */
   readonly purgeRevision: Revision;
-  /** What the base of this state has under the code. */
+  /** What this state had under the code when it began. */
   readonly inherited?: StoredLink | undefined;
+  readonly isDiverged?: boolean | undefined;
 }
 
 type PlaceOf = (table: Table) => RowPlace;
@@ -68,7 +72,7 @@ export async function* linkChanges(
   shard: Span,
   erased: Erased,
 ): AsyncGenerator<readonly Change[]> {
-  const { restored, newer, bases } = comparison;
+  const { restored, newer, bases, forks } = comparison;
   if (newer.length === 0) return;
   for await (const rows of differingRows(
     [restored, ...newer, ...bases.filter((base) => base !== undefined)],
@@ -78,7 +82,8 @@ export async function* linkChanges(
     // The marker of an erased owner is stored like that of a link.
     for (const row of rows.filter(({ id }) => isOverviewSeries(id))) {
       const revisionIn = (state: number): number => decodeRecordRow(valueIn(row, state, 'linkPurge'))?.revision ?? 0;
-      if (newer.some((_, i) => revisionIn(i + 1) > revisionIn(0))) erased.owners.add(row.id);
+      if (forks.some((fork, i) => revisionIn(i + 1) > revisionIn(0) && !precedes(fork, row.id, revisionIn(i + 1))))
+        erased.owners.add(row.id);
     }
     yield rows.flatMap((row) => changeOf(comparison, row, erased.codes) ?? []);
   }
@@ -97,7 +102,15 @@ function changeOf(comparison: LinkComparison, aligned: AlignedRow, purged: Set<s
   const newer = comparison.bases
     .flatMap((base, i) => {
       const link = stored(i + 1);
-      return link ? { ...link, inherited: base && stored(1 + comparison.newer.length + bases.indexOf(base)) } : [];
+      if (link === undefined) return [];
+      const fork = comparison.forks[i];
+      const inBase = base && stored(1 + comparison.newer.length + bases.indexOf(base));
+      return {
+        ...link,
+        purgeRevision: precedes(fork, id, link.purgeRevision) ? 0 : link.purgeRevision,
+        inherited: precedes(fork, id, revisionOf(link.row)) ? link : inBase,
+        isDiverged: fork?.isDiverged,
+      };
     })
     .toSorted((a, b) => revisionOf(a.row) - revisionOf(b.row));
   const last = newer.at(-1);
@@ -112,7 +125,12 @@ function changeOf(comparison: LinkComparison, aligned: AlignedRow, purged: Set<s
   const same = newer.filter(
     (one) => one.link === undefined || restored.link === undefined || isSameLink(one, restored),
   );
-  return restricted(placeOf, restored, same, newBanOf(comparison, restored, last));
+  return restricted(
+    placeOf,
+    restored,
+    same.map((one) => beforeReserving(one, restored)),
+    newBanOf(comparison, restored, last),
+  );
 }
 
 /** Returns the ban that a rollback would evade. A link that is served despite a ban was exempted from it. */
@@ -135,8 +153,26 @@ function storedLink(aligned: AlignedRow, state: number): StoredLink | undefined 
   return { row, link, history, visits: count, purgeRevision: recordIn('linkPurge')?.revision ?? 0 };
 }
 
-function isSameLink(a: StoredLink, b: StoredLink): boolean {
-  return a.link?.createRevision === b.link?.createRevision;
+/** `reserved` renumbers a link but keeps its creation time. So can an import, which may follow the purge of the link. */
+function isSameLink({ link, purgeRevision }: StoredLink, restored: StoredLink): boolean {
+  if (link?.createRevision === restored.link?.createRevision) return true;
+  if (link === undefined || link.createdAtMs !== restored.link?.createdAtMs) return false;
+  return purgeRevision <= restored.purgeRevision || link.createRevision < purgeRevision;
+}
+
+/** Takes back what `reserved` has added to a link that it renumbered: the imported visits, and the block that holds its code. */
+function beforeReserving(newer: StoredLink, { link: restored }: StoredLink): StoredLink {
+  const { row, link } = newer;
+  if (link === undefined || restored === undefined || link.createRevision === restored.createRevision) return newer;
+  const visits = newer.visits + (link.importedVisits ?? 0) - (restored.importedVisits ?? 0);
+  const isOnlyHeld =
+    row.kind === 'dead' && row.dead.revision === link.createRevision && row.dead.timeMs === link.updatedAtMs;
+  return {
+    ...newer,
+    row: isOnlyHeld ? { ...row, dead: { ...row.dead, block: undefined } } : row,
+    link: { ...link, importedVisits: restored.importedVisits },
+    visits,
+  };
 }
 
 /** A marker stays when its code is reused, and is rewritten when the last clicks of the purged link are dropped. */
@@ -157,7 +193,14 @@ function reserved({ nowMs, trashMs, reusesCodes }: LinkComparison, placeOf: Plac
     const { importedVisits = 0, blockCause = individualCause } = later.link;
     // The link's revisions belong to another shard's sequence, and its clicks are not restored.
     const renumbered = { ...later.link, createRevision: revision, revision, resetRevision: undefined };
-    const link = withBlock({ ...renumbered, importedVisits: importedVisits + later.visits }, isHeld, blockCause);
+    // A block that only holds the code has the time of the tombstone, by which a later restore recognizes it.
+    const updatedAtMs =
+      isHeld && !isBlocked(later.row) ? Math.max(nowMs, later.link.createdAtMs) : later.link.updatedAtMs;
+    const link = withBlock(
+      { ...renumbered, updatedAtMs, importedVisits: importedVisits + later.visits },
+      isHeld,
+      blockCause,
+    );
     // Only a link that the restore itself deletes has no actor, which lets a ShortLink resource bring it back.
     const actor = later.row.kind === 'live' ? undefined : versionsOf(later.row, later.history?.value, 0)[0]?.actor;
     const value = encodeHistory([{ timeMs: nowMs, revision, action: 'deleted', actor, link }]);
@@ -191,7 +234,7 @@ function restricted(
 ): Change | undefined {
   const { row, link } = restored;
   // Another history may still have a block or a password that the restored one has removed.
-  const later = newer.filter((one) => revisionOf(one.row) > revisionOf(row));
+  const later = newer.filter((one) => revisionOf(one.row) > revisionOf(row) || one.isDiverged === true);
   const blocking = later.findLast((one) => isBlocked(one.row) && !(one.inherited && isBlocked(one.inherited.row)));
   const blocks = !isBlocked(row) && (blocking ?? ban) !== undefined;
   const kept = link && keptProtections(link, later);
