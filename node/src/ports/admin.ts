@@ -27,7 +27,13 @@ export type AdminRequest = AdminAction & {
 type AdminAction =
   | { readonly type: 'status' }
   /** Internal to a node: replaces the health problems of one of its threads. */
-  | { readonly type: 'reportProblems'; readonly thread: string; readonly problems: readonly HealthProblem[] }
+  | {
+      readonly type: 'reportProblems';
+      readonly thread: string;
+      readonly problems: readonly HealthProblem[];
+      /** True if `problems` include the result of the first check for another history, for which new links wait. */
+      readonly hasCheckedHistory: boolean;
+    }
   /** Requests the ring report, which the meta group leader builds. */
   | { readonly type: 'ring' }
   /** Returns the node state that a salvage needs. If `survivors` is set, the node first leaves Raft permanently. */

@@ -93,7 +93,7 @@ export class Admin {
       case 'status':
         return { type: 'status', status: this.#nodeStatus() };
       case 'reportProblems':
-        this.#deps.member.problems.report(request.thread, request.problems);
+        this.#deps.member.problems.report(request.thread, request.problems, request.hasCheckedHistory);
         return { type: 'accepted' };
       case 'ring':
         return this.#ring();

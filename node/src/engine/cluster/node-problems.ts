@@ -25,13 +25,15 @@ const reportTtlMs = 60_000;
 export class NodeProblems {
   readonly #options: NodeProblemsOptions;
   readonly #reports = new Map<string, { readonly problems: readonly HealthProblem[]; readonly atMs: number }>();
+  #hasCheckedHistory = false;
 
   constructor(options: NodeProblemsOptions) {
     this.#options = options;
   }
 
   /** Replaces the previous report of a thread. */
-  report(thread: string, problems: readonly HealthProblem[]): void {
+  report(thread: string, problems: readonly HealthProblem[], hasCheckedHistory = false): void {
+    this.#hasCheckedHistory ||= hasCheckedHistory;
     this.#reports.set(thread, { problems, atMs: this.#options.clock.monotonicMs() });
   }
 
@@ -45,9 +47,9 @@ export class NodeProblems {
     return this.#reports.get('chunk')?.problems.find(({ reason }) => reason === 'HistoryDiverged')?.message;
   }
 
-  /** True until the chunk thread's first report, which follows its first look at the object store. */
+  /** True until the chunk thread reports the result of its first look at the object store. */
   get isHistoryUnchecked(): boolean {
-    return this.#options.awaitsHistoryCheck === true && !this.#reports.has('chunk');
+    return this.#options.awaitsHistoryCheck === true && !this.#hasCheckedHistory;
   }
 
   get all(): readonly HealthProblem[] {

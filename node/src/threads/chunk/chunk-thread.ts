@@ -58,7 +58,6 @@ function announcingChunks(observer: ChunkObserver): ChunkObserver {
 }
 
 function reportProblems(engine: RemoteEngine, context: ChunkContext, storeHealth: ObjectStoreHealth): ProblemReporter {
-  // The engine accepts no new link before the first report.
   const problems = new ProblemReporter('chunk', engine, awaitFirstCheck(context).catch(fatal));
   parts.defer(() => problems.stop());
   problems.watch(() => problemIf('Superseded', context.supersession.message));

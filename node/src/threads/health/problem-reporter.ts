@@ -16,21 +16,21 @@ export class ProblemReporter {
   readonly #timer: NodeJS.Timeout;
   #isStopped = false;
 
-  /** With `awaited`, the first report is sent as soon as that promise resolves, and not before. */
-  constructor(thread: ThreadName, engine: Pick<EngineApi, 'admin'>, awaited?: Promise<void>) {
+  /** A report is also sent as soon as `historyCheck` resolves, because new links wait for it. */
+  constructor(thread: ThreadName, engine: Pick<EngineApi, 'admin'>, historyCheck?: Promise<void>) {
     let last = { text: '', atMs: 0 };
-    let isWaiting = awaited !== undefined;
+    let hasCheckedHistory = false;
     const report = (): void => {
-      if (isWaiting || this.#isStopped) return;
+      if (this.#isStopped) return;
       const problems = this.#probes.flatMap((probe) => probe());
-      const next = { text: JSON.stringify(problems), atMs: performance.now() };
+      const next = { text: JSON.stringify([problems, hasCheckedHistory]), atMs: performance.now() };
       if (next.text === last.text && next.atMs - last.atMs < repeatMs) return;
       last = next;
-      engine.admin({ type: 'reportProblems', thread, problems }, () => {});
+      engine.admin({ type: 'reportProblems', thread, problems, hasCheckedHistory }, () => {});
     };
     this.#timer = setInterval(report, pollMs);
-    void awaited?.finally(() => {
-      isWaiting = false;
+    void historyCheck?.finally(() => {
+      hasCheckedHistory = true;
       report();
     });
   }

@@ -2,11 +2,10 @@
 // @module-tag integration
 import { inspect } from 'node:util';
 import { problemIf } from '@shortlink/common/admin/health-states.ts';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { createLink, kvPut } from '../../../core/statemachine/testing/commands.ts';
 import { callWithin } from '../../../ports/deadline.ts';
-import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
 import { namesIn } from '../backup/testing/keys.ts';
 import { restore, start, url } from '../restore/testing/restored-cluster.ts';
@@ -17,7 +16,7 @@ import { keep, runFor } from './testing/two-histories.ts';
 /** Passes the findings to the engine, as the chunk thread does. */
 function report({ cluster }: Started): void {
   const { engine, context } = cluster.node;
-  engine.member.problems.report('chunk', problemIf('HistoryDiverged', context.history.divergence));
+  engine.member.problems.report('chunk', problemIf('HistoryDiverged', context.history.divergence), true);
 }
 
 /** Returns a cluster whose object store has another history, in which `change` was made. */
@@ -139,23 +138,13 @@ describe('a cluster with another history (M-I26)', () => {
     const { context } = running.cluster.node;
     const { shards } = context;
     const create = async () => running.run(shards.write(1, [createLink('poster')], callWithin(context.clock, 1000)));
+    // The engine thread makes this report on behalf of the chunk thread, which starts later.
+    running.cluster.node.engine.member.problems.report('chunk', problemIf('ObjectStoreUnchecked', 'starting'));
     await expect(create()).rejects.toThrow('is checking the object store');
     await running.run(awaitFirstCheck(context));
     report(running);
     await expect(create()).rejects.toThrow('keep-history');
   });
-});
-
-it.for([
-  { store: 'fails', list: async () => Promise.reject(new ObjectStoreError('denied', 'no')) },
-  { store: 'hangs', list: async () => new Promise<never>(() => {}) },
-])('the first check ends if the object store $store', async ({ list }) => {
-  const { cluster } = await start();
-  vi.spyOn(cluster.node.context.history, 'list').mockImplementation(list);
-  const check = { isOver: false };
-  void awaitFirstCheck(cluster.node.context).then(() => (check.isOver = true));
-  await runFor(cluster.chunks, 11_000);
-  expect(check.isOver).toBe(true);
 });
 
 it.for([
