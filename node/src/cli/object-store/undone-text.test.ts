@@ -20,6 +20,13 @@ it('says what to review if no newer state was compared', () => {
   expect(textOf()).toMatch(/exactly, with its sessions.*review API keys/);
 });
 
+it('names the time until which withdrawals are known if the final state is not', () => {
+  const withdrawn = { comparedUntilMs: undefined, knownUntilMs: 0, lists: {} };
+  const [text] = undoneParagraphs({ withdrawn, undone: nothing });
+  expect(text).toMatch(/all sessions end.*until 1970-01-01T00:00:00.000Z stays withdrawn.*review API keys/);
+  expect(text).not.toContain('after the restored time');
+});
+
 it('names the hosts and webhooks that have to be set up again', () => {
   const hosts = [
     { host: 'a.test', domain: 'x.test' },

@@ -46,7 +46,15 @@ export function undoneParagraphs({
 
 function comparisonText(withdrawn: Withdrawn | undefined): string {
   if (withdrawn === undefined) return `The state is restored exactly, with its sessions. ${linkRollbackWarning}`;
-  const { comparedUntilMs } = withdrawn;
+  const { comparedUntilMs, knownUntilMs } = withdrawn;
+  if (knownUntilMs !== undefined) {
+    return (
+      'The old cluster’s final state is not known, so all sessions end. Warning: Access that was withdrawn until ' +
+      `${new Date(knownUntilMs).toISOString()} stays withdrawn, but later withdrawals are undone unless they are listed ` +
+      'below, so review API keys, people, teams, shared reports, bans and blocks. Unlisted links that were later purged, ' +
+      'given a password or used up work again, and the codes of unlisted later links are free for reuse.'
+    );
+  }
   if (comparedUntilMs === undefined)
     return `The old cluster’s final state is not known, so all sessions end. ${linkRollbackWarning}`;
   return (

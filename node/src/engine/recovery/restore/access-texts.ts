@@ -77,6 +77,7 @@ export function reportText(id: string, before?: Report, after?: Report): string 
   ]);
 }
 
+/** One record has all webhooks, so this returns a line for each. */
 export function webhooksText(_: string, all: readonly Webhook[] = [], kept: readonly Webhook[] = []): string {
   const textOf = (before: Webhook): string | undefined => {
     const after = kept.find(({ id }) => id === before.id);
@@ -87,5 +88,5 @@ export function webhooksText(_: string, all: readonly Webhook[] = [], kept: read
       after.paused !== before.paused && 'is paused, because it was later paused or given another URL, owner or events',
     ]);
   };
-  return all.flatMap((webhook) => textOf(webhook) ?? []).join('; ');
+  return all.flatMap((webhook) => textOf(webhook) ?? []).join('\n');
 }

@@ -58,7 +58,12 @@ it('webhooks, reports and limited links regain no access, and keep none that was
   expect(restored.report.undone.pausedWebhooks).toEqual(['rotated', 'narrowed', 'widened']);
   expect(restored.report.withdrawn?.lists).toMatchObject({
     webhooks: {
-      items: [expect.stringMatching(/^deleted is deleted; rotated keeps its later secret; moved is paused/)],
+      items: [
+        'deleted is deleted',
+        'rotated keeps its later secret',
+        expect.stringMatching(/^moved is paused/),
+        expect.stringMatching(/^narrowed gets fewer events/),
+      ],
     },
     reports: { items: ['r is limited to spring-acme', 'short keeps its earlier expiry'] },
   });

@@ -27,6 +27,8 @@ export const linkRange: KeyRange = { gte: Uint8Array.of(namespaces.link), lt: Ui
 export interface Source {
   readonly store: SourceStore;
   readonly object: ChunkObject;
+  /** The time of the shard's checkpoint in the state that lists the object. */
+  readonly asOfMs?: number | undefined;
 }
 
 export interface Target {
@@ -47,7 +49,7 @@ export function sourcesOf(
   return [
     ...parts.map(({ object }) => ({ store: from, object })),
     ...chunks.map((chunk) => ({ store: copyTo === undefined ? from : to, object: movedChunk(chunk, copyTo).object })),
-  ];
+  ].map((source) => ({ ...source, asOfMs: checkpoint?.takenAtMs }));
 }
 
 /** Returns a chunk under the name of its copy, or unchanged if it is used in place. */

@@ -248,6 +248,7 @@ it.each([1, 3])('a restore of the latest state is compared with the volume of on
   await old.run(old.apiKeys.delete(keys[1], timeout));
   await old.settle();
   const restored = await restore(old, behind, behind, { takeOver: true, places: volumeOf(old) });
+  expect(restored.report.withdrawn?.knownUntilMs).toEqual(nodes === 1 ? undefined : expect.any(Number));
   expect([(await restored.key(keys[0]))?.name, await restored.key(keys[1])]).toEqual(['kept', undefined]);
   expect(await restored.sessionCount('stays'), 'other nodes may have had later writes').toBe(nodes === 1 ? 1 : 0);
 });

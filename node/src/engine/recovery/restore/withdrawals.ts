@@ -36,6 +36,8 @@ export interface WithdrawnList {
 export interface Withdrawn {
   /** The time of the old cluster's final state. If that state is unknown, all sessions have ended. */
   readonly comparedUntilMs: number | undefined;
+  /** Set if the final state is unknown, but newer states were compared. They show all withdrawals until this time. */
+  readonly knownUntilMs?: number | undefined;
   readonly lists: Readonly<Partial<Record<WithdrawalKind, WithdrawnList>>>;
 }
 
@@ -116,8 +118,9 @@ export async function findWithdrawals(
     }
   });
   for (const code of erased.codes) tally.list('purges', code);
+  const knownUntilMs = finalAtMs === undefined ? oldestShardMs(stored, restored, states) : undefined;
   return {
-    withdrawn: { comparedUntilMs: finalAtMs, lists: tally.lists },
+    withdrawn: { comparedUntilMs: finalAtMs, knownUntilMs, lists: tally.lists },
     hosts: states.length === 0 ? undefined : lostHosts(map, maps),
     webhooks: access.find((change) => change.webhooks !== undefined)?.webhooks,
     removedLinks: tally.removedLinks,
@@ -130,13 +133,30 @@ export async function findWithdrawals(
   };
 }
 
+/** Returns the time of the shard that is furthest behind in any newer state, because each may have had later writes. */
+function oldestShardMs(
+  { map, shards }: ComparedSource['stored'],
+  restored: StateRows,
+  states: Comparison['states'],
+): number | undefined {
+  if (states.length === 0) return undefined;
+  const restoredMs = Math.min(...shards.map((shard) => shard.checkpoint?.takenAtMs ?? timeOf(shard)));
+  const intact = states.filter(({ hasLaterRows, isDamaged }) => hasLaterRows && !isDamaged);
+  const isContinued = intact.some((state) => state.map.clusterId === map.clusterId);
+  if (!isContinued || states.some(({ isDamaged }) => isDamaged)) return restoredMs;
+  const newer = intact.flatMap((state) => state.rowsBeside(restored));
+  const times = newer.map(({ sources }) => sources.flatMap(({ asOfMs }) => asOfMs ?? []));
+  return Math.min(...times.map((ofShard) => (ofShard.length === 0 ? restoredMs : Math.max(...ofShard))));
+}
+
 class Tally {
   readonly lists: Partial<Record<WithdrawalKind, { count: number; readonly items: string[] }>> = {};
   removedLinks = 0;
 
   add({ listed, removesLink = false }: Change): void {
     if (removesLink) this.removedLinks++;
-    for (const { kind, item } of listed) this.list(kind, item);
+    for (const { kind, item } of listed)
+      for (const line of kind === 'webhooks' ? item.split('\n') : [item]) if (line !== '') this.list(kind, line);
   }
 
   list(kind: WithdrawalKind, item: string): void {
