@@ -40,6 +40,13 @@ export function findDomain<T extends DomainHosts>(domains: readonly T[] | undefi
   );
 }
 
+/** Whether a domain with these creators accepts the links of an owner. */
+export function admits(creators: readonly string[], creatorId: string): boolean {
+  const isCreator = (id: string): boolean =>
+    id.endsWith('*') ? creatorId.startsWith(id.slice(0, -1)) : id === creatorId;
+  return creators.length === 0 || creators.some(isCreator);
+}
+
 export function joinCode(path: string, domain: string | undefined): string {
   return domain === undefined || domain === defaultDomain ? path : `${path}@${domain}`;
 }
