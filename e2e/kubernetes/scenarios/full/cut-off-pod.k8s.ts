@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { once } from 'node:events';
+import { get } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { defined } from '@shortlink/common/assert.ts';
 import { expect } from 'vitest';
 import { connect } from '../../../../client/src/index.ts';
@@ -75,7 +78,12 @@ async function cutOffPod(world: World, cluster: TestedCluster): Promise<void> {
     );
     expect(await kubectl(world, 'shortlink', 'status')).toMatch(/links-0 .* no .*cut off/);
     await expect.poll(async () => api.blockLink({ body: { code: 'phishing' } }), polling).toBeDefined();
-    const visit = async () => (await follow(asTarget(exposed, token), 'phishing')).status === 404;
+    // A node of release 0.11 keeps its connections open, so each visitor has a new one.
+    const visit = async (): Promise<boolean> => {
+      const request = get(`${exposed.redirect}/phishing`, { agent: false });
+      const [response] = (await once(request, 'response')) as [IncomingMessage];
+      return response.resume().statusCode === 404;
+    };
     await eventually('the block to apply', visit);
     await staysTrueFor(10_000, 'no visitor is redirected', visit);
   }

@@ -154,7 +154,7 @@ export function decideVisit(visit: Visit): Decision {
 function readiness({ request: { path, form, head }, settings }: Visit): Outcome | undefined {
   if (settings.readiness === undefined) return undefined;
   if (path !== readyPath || form !== undefined)
-    return !settings.readiness.isReady && ifReadyHeader.test(textOf(head)) ? notReady : undefined;
+    return settings.readiness.state !== 'ready' && ifReadyHeader.test(textOf(head)) ? notReady : undefined;
   const [, query = ''] = /^[^ ]+ [^ ?]+\?([^ ]*)/.exec(textOf(head)) ?? [];
   return { kind: 'readiness', status: settings.readiness.status(query) };
 }

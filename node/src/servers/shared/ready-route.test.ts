@@ -42,7 +42,7 @@ async function start(port: string) {
     const response = await fetch(`http://127.0.0.1:${bound.port}${path}`, { method });
     return `${response.status} ${response.headers.get('cache-control')} ${await response.text()}`;
   };
-  return { main, server, add, request };
+  return { main, server, add, request, origin: `http://127.0.0.1:${bound.port}` };
 }
 
 describe.each(['redirect', 'API', 'live'])('/~ready on the %s port', (port) => {
@@ -78,4 +78,19 @@ it('a health check does not count against the miss limit, and succeeds even when
   for (const path of ['/~ready', '/~ready', '/unknown', '/unknown', '/~ready'])
     statuses.push((await request(path)).slice(0, 3));
   expect(statuses).toEqual(['200', '200', '404', '429', '200']);
+});
+
+it('a node without a quorum closes each connection, and rejects the requests of a proxy that wants a ready node', async () => {
+  const visit = async (state: 'ready' | 'stale', headers: Record<string, string>): Promise<string> => {
+    const { main, origin } = await start('redirect');
+    main.set(state);
+    const response = await fetch(`${origin}/menu`, { headers });
+    return `${response.status} ${response.headers.get('connection') === 'close' ? 'closed' : 'open'}`;
+  };
+  const ifReady = { 'Shortlink-If-Ready': '1' };
+  expect([await visit('ready', ifReady), await visit('stale', {}), await visit('stale', ifReady)]).toEqual([
+    '404 open',
+    '404 closed',
+    '503 closed',
+  ]);
 });

@@ -25,13 +25,13 @@ export class SharedReadiness {
     Atomics.store(this.memory, 0, states.indexOf(state));
   }
 
-  get isReady(): boolean {
-    return states[Atomics.load(this.memory, 0)] === 'ready';
+  get state(): (typeof states)[number] | undefined {
+    return states[Atomics.load(this.memory, 0)];
   }
 
   /** Returns the status of a health check with this query string. */
   status(query: string): 200 | 503 {
-    const state = states[Atomics.load(this.memory, 0)];
+    const { state } = this;
     const allowsStale = new URLSearchParams(query).get('allow') === 'stale';
     return state === 'ready' || (state === 'stale' && allowsStale) ? 200 : 503;
   }

@@ -92,7 +92,7 @@ export const userIntegrations = command({
 
 /**
  * Skips suspended reports, which may have been stopped on purpose by revoking a leaked key. Offboarding revokes personal
- * reports for good, so it must not follow if one was rejected. @throws CliError
+ * reports permanently, so it must not follow if one was rejected. @throws CliError
  */
 async function takeOverReports(client: Methods, io: Io, userId: string): Promise<void> {
   const { sharedReports = [] } = await client.getUserIntegrations({ id: userId });

@@ -26,7 +26,7 @@ interface Match {
   readonly hit: SearchHit;
 }
 
-/** A report goes on to read clicks after it has counted its links. */
+/** A report still has to read clicks after it has counted its links. */
 const readingShare = 1 / 3;
 const empty = { hits: [], tags: [], complete: true } as const;
 
