@@ -4,7 +4,6 @@ import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, it } from 'vitest';
 import type { Timers } from '../../../ports/clock.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
-import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { awaitFirstCheck } from './first-check.ts';
 
 const hangs = async (): Promise<boolean> => new Promise(() => {});
@@ -22,7 +21,7 @@ function startCheck(isOwn: () => Promise<boolean>, hasMap = (): boolean => true)
     },
   };
   const shards = { map: () => (hasMap() ? { clusterId: 'c' } : undefined) };
-  void awaitFirstCheck({ shards, history: { isOwn }, timers } as unknown as ChunkContext).then(() => (isOver = true));
+  void awaitFirstCheck({ shards, history: { isOwn }, timers }).then(() => (isOver = true));
   return async (durationMs: number, stepMs = 100): Promise<boolean> => {
     for (const endMs = nowMs + durationMs; nowMs < endMs; await nextTurn()) {
       nowMs += stepMs;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Looks for another history as soon as a node starts, because a rollback always involves a start, and new links wait.
 import { ServiceError } from '@shortlink/common/errors.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { Timers } from '../../../ports/clock.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
@@ -12,8 +13,14 @@ const tickMs = 100;
  */
 const attemptMaxMs = 10_000;
 
-/** Resolves once `context.history` has a result, or the object store has failed or does not respond. */
-export async function awaitFirstCheck({ shards, history, timers }: ChunkContext): Promise<void> {
+interface CheckPorts {
+  readonly shards: { map(): { readonly clusterId: ClusterId } | undefined };
+  readonly history: Pick<ChunkContext['history'], 'isOwn'>;
+  readonly timers: Timers;
+}
+
+/** Resolves once `history` has a result, or the object store has failed or does not respond. */
+export async function awaitFirstCheck({ shards, history, timers }: CheckPorts): Promise<void> {
   for (;;) {
     const clusterId = shards.map()?.clusterId;
     const attempt = clusterId === undefined ? undefined : history.isOwn(clusterId).then(() => true, isFinalFailure);
