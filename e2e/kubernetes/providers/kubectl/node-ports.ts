@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createConnection } from 'node:net';
-import { ports, selector } from '../../../../operator/src/desired/names.ts';
+import { ports, routedLabel, selector } from '../../../../operator/src/desired/names.ts';
 import type { KubeObject } from '../../../../operator/src/ports/kube-api.ts';
 import { workerIndex } from '../../../harness/ports.ts';
 import { eventually } from '../../../harness/wait.ts';
@@ -44,7 +44,7 @@ export async function exposeNodePorts(
     metadata: service,
     spec: {
       type: 'NodePort',
-      selector: selector(name),
+      selector: { ...selector(name), [routedLabel]: 'true' },
       ports: [
         { name: 'api', port: ports.api, targetPort: 'api', nodePort: api, protocol: 'TCP' },
         { name: 'redirect', port: ports.redirect, targetPort: 'redirect', nodePort: redirect, protocol: 'TCP' },
