@@ -8,6 +8,8 @@ import { connect } from '../../../../client/src/index.ts';
 import { follow } from '../../../harness/links-api.ts';
 import { eventually, staysTrueFor } from '../../../harness/wait.ts';
 import { asTarget } from '../../contract/provider.ts';
+import type { Exposed } from '../../contract/provider.ts';
+import { Load } from '../../world/load.ts';
 import { kinds } from '../../world/objects.ts';
 import { scenario } from '../../world/scenario.ts';
 import { applyShortLink, untilReason } from '../../world/short-links.ts';
@@ -30,10 +32,11 @@ scenario(
     await cluster.untilConverged(stepMs);
     await kubectl(world, 'shortlink', 'backup', 'create', 'early', '--wait');
     {
-      await using load = await world.load(cluster, { pauseMs: 1000 });
+      const exposed = await world.expose(cluster);
+      await using load = await Load.start(asTarget(exposed, await cluster.token()), { pauseMs: 1000 });
       const pods = await cluster.podUids();
       await operator.upgrade();
-      await cutOffPod(world, cluster);
+      await cutOffPod(world, cluster, exposed);
       await cluster.untilConverged(stepMs);
       expect(await cluster.podUids()).toEqual(pods);
       await load.waitForProgress();
@@ -58,10 +61,8 @@ scenario(
   },
 );
 
-async function cutOffPod(world: World, cluster: TestedCluster): Promise<void> {
-  const exposed = await world.expose(cluster);
-  const token = await cluster.token();
-  const { api } = connect({ nodes: [exposed.api], token });
+async function cutOffPod(world: World, cluster: TestedCluster, exposed: Exposed): Promise<void> {
+  const { api } = connect({ nodes: [exposed.api], token: await cluster.token() });
   await api.createLink({ body: { url, code: 'phishing' } });
   const [pod, ...others] = await cluster.pods();
   {
