@@ -78,7 +78,9 @@ async function cutOffPod(world: World, cluster: TestedCluster, exposed: Exposed)
       expect.poll(async () => endpointsOf(world), polling).toEqual(['links-1', 'links-1', 'links-2', 'links-2']),
     );
     expect(await kubectl(world, 'shortlink', 'status')).toMatch(/links-0 .* no .*cut off/);
-    await expect.poll(async () => api.blockLink({ body: { code: 'phishing' } }), polling).toBeDefined();
+    const block = 'SHORTLINK_TOKEN=$(cat /etc/shortlink/tokens/token) shortlink link block phishing';
+    const inMajority = ['exec', '-n', world.namespace, 'links-1', '-c', 'node', '--', 'sh', '-c', block];
+    await expect.poll(async () => world.provider.kubectl(...inMajority), polling).toBeDefined();
     // A node of release 0.11 keeps its connections open, so each visitor has a new one.
     const visit = async (): Promise<boolean> => {
       const request = get(`${exposed.redirect}/phishing`, { agent: false });
