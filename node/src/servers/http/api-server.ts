@@ -123,6 +123,7 @@ export class ApiServer {
   }
 
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (this.#options.readiness?.closesConnections === true) response.setHeader('connection', 'close');
     if (serveReady(this.#options.readiness, message, response)) return;
     const startMs = performance.now();
     const served = new ServedRequest(this.#options, message, response);

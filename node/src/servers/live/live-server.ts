@@ -96,7 +96,8 @@ export class LiveServer {
     );
     const common = { 'x-content-type-options': 'nosniff', ...cors };
     for (const [name, value] of Object.entries(common)) response.setHeader(name, value);
-    if (this.#draining.signal.aborted) response.setHeader('connection', 'close');
+    if (this.#draining.signal.aborted || this.#options.readiness?.closesConnections === true)
+      response.setHeader('connection', 'close');
     if (serveReady(this.#options.readiness, message, response)) return;
     const served = new ServedRequest(this.#options, message, response);
     response.setHeader(requestIdHeader, served.id);

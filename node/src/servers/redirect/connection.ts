@@ -168,8 +168,8 @@ export class Connection {
         return;
       }
       requests++;
-      // A load balancer moves only new connections away from a node without a quorum.
-      const close = !head.keepAlive || this.#context.isDraining() || this.#context.readiness?.state === 'stale';
+      const close =
+        !head.keepAlive || this.#context.isDraining() || this.#context.readiness?.closesConnections === true;
       const domain = domains?.find(bytes, head.host, head.hostEnd);
       const { code: path, isHead, isPrefetch, form } = head;
       const end = head.end - (form?.length ?? 0);

@@ -61,6 +61,15 @@ describe.each(['redirect', 'API', 'live'])('/~ready on the %s port', (port) => {
     expect(add.mock.calls.filter(([, count]) => count !== 0)).toEqual([]);
   });
 
+  it('a node that is ready only for stale redirects closes each connection', async () => {
+    const { main, origin } = await start(port);
+    const isClosed = async () => (await fetch(`${origin}/menu`)).headers.get('connection') === 'close';
+    main.set('ready');
+    expect(await isClosed()).toBe(false);
+    main.set('stale');
+    expect(await isClosed()).toBe(true);
+  });
+
   it('accepts HEAD requests and equivalent spellings of the path, but rejects POST requests and subpaths', async () => {
     const { main, request } = await start(port);
     main.set('ready');

@@ -29,6 +29,11 @@ export class SharedReadiness {
     return states[Atomics.load(this.memory, 0)];
   }
 
+  /** A load balancer moves only new connections away from a node without a quorum, so that node keeps none open. */
+  get closesConnections(): boolean {
+    return this.state === 'stale';
+  }
+
   /** Returns the status of a health check with this query string. */
   status(query: string): 200 | 503 {
     const { state } = this;
