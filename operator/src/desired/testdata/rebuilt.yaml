@@ -488,6 +488,8 @@ spec:
                   fieldPath: metadata.name
             - name: RESTORE_RESOURCE_UID
               value: 6f1f0f5e-0000-4000-8000-000000000001
+            - name: RESTORE_RESULT_FILE
+              value: /dev/termination-log
           resources:
             requests:
               cpu: 250m
