@@ -14,6 +14,7 @@ import { ChunkLibrary } from '../../src/engine/cold/read/chunk-library.ts';
 import { ColdService } from '../../src/engine/cold/read/cold-service.ts';
 import type { Engine } from '../../src/engine/engine.ts';
 import type { BackupObserver, BackupPorts } from '../../src/engine/recovery/backup/jobs/backup-ports.ts';
+import { awaitFirstCheck } from '../../src/engine/recovery/history/first-check.ts';
 import { readReplicaRecords } from '../../src/engine/storage/directory.ts';
 import type { ChunkFiles } from '../../src/ports/chunk-files.ts';
 import type { KvReader } from '../../src/ports/kv-engine.ts';
@@ -49,6 +50,7 @@ interface ChunkThreadPorts extends ObjectsUser {
 export interface ChunkThreads extends ChunkWork {
   readonly cold: ColdService;
   readonly hasBackupJobs: () => boolean;
+  readonly hasCheckedHistory: () => boolean;
   readonly problems: () => readonly HealthProblem[];
 }
 
@@ -99,6 +101,8 @@ export function startChunkThreads(ports: ChunkThreadPorts): ChunkThreads {
   );
   const { context, driver } = work;
   void openGate(gate, storeHealth, context, { logger, isStopping: () => false }).catch(onFatal);
+  let hasCheckedHistory = false;
+  void awaitFirstCheck(context).then(() => void (hasCheckedHistory = true), onFatal);
   driver.start();
   const problems = (): readonly HealthProblem[] => [
     ...problemIf('Superseded', context.supersession.message),
@@ -109,7 +113,13 @@ export function startChunkThreads(ports: ChunkThreadPorts): ChunkThreads {
     ...driver.unreadable.problems,
     ...driver.backupProblems,
   ];
-  return { ...work, cold: startColdService(ports, library), problems, hasBackupJobs: () => hasBackupJobs };
+  return {
+    ...work,
+    cold: startColdService(ports, library),
+    problems,
+    hasBackupJobs: () => hasBackupJobs,
+    hasCheckedHistory: () => hasCheckedHistory,
+  };
 }
 
 function startColdService(ports: ChunkThreadPorts, library: ChunkLibrary): ColdService {

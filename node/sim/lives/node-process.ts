@@ -116,7 +116,7 @@ export class NodeProcess implements Endpoint {
     network.attach(this);
     this.#repeat(config.raft.tickMs, () => engine.tick());
     this.#repeat(reportMs, () => {
-      engine.member.problems.report('chunk', this.chunks.problems());
+      engine.member.problems.report('chunk', this.chunks.problems(), this.chunks.hasCheckedHistory());
       engine.member.problems.report('clicks', [...jobs.all, ...problemIf('ClicksHeld', this.recorder.whyHeld)]);
     });
   }
