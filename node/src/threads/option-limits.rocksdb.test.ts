@@ -85,13 +85,14 @@ function configAt(extreme: Extreme): Config {
     .config;
 }
 
-/** Omits the node's name and addresses, which the test cluster provides. */
+/** Omits the node's name and addresses, which the test cluster provides. It has no chunk thread to wait for. */
 function engineSettings(config: Config): Partial<EngineConfig> {
   const {
     name: _name,
     addresses: _addresses,
     initialNodes: _nodes,
     joinAddresses: _join,
+    awaitsHistoryCheck: _awaits,
     ...rest
   } = engineConfig(config);
   return rest;
