@@ -31,7 +31,7 @@ function asSuspended(_name: string, value: unknown): unknown {
 
 /** A key that was created for a person acts as that person, so its session has their name instead of its own. */
 function isPersonsKey(credential = ''): boolean {
-  return /^(?!application:)\w+: key /.test(credential);
+  return /^(?!application:)[\w.]+: key /.test(credential);
 }
 
 function withoutName(name: string, value: unknown): unknown {
