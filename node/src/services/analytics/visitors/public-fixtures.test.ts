@@ -78,7 +78,7 @@ describe.skipIf(!existsSync(directory))('error rates (skipped without `make conf
     expect(errors(headers.map((header) => [false, classifyUserAgent(header).kind === 'person']))).toBe('62 of 2116');
   });
 
-  it('on the fetchers that crawler-user-agents tags as previews, which get the card unless they are excluded', () => {
+  it('on the preview fetchers of crawler-user-agents, which get the card unless excluded', { tags: ['slow'] }, () => {
     const crawlers = JSON.parse(readFileSync(join(directory, 'crawler-user-agents.json'), 'utf8')) as Crawler[];
     const headers = crawlers
       .filter(({ pattern, tags }) => tags?.includes('social-preview') && !exclusions.includes(pattern))
