@@ -109,7 +109,7 @@ async function earlierPeople(
 
 /**
  * Returns the person whom a new account continues: one without an account at this provider, whose address is verified on
- * both sides. Otherwise, whoever claims an address, before or after its owner, would share that person's links and keys.
+ * both sides. Otherwise, an account with an unverified address could get the links and keys of the address's owner.
  */
 async function continuedOf(
   { users, bans, scimUsers }: SignInStores,

@@ -50,7 +50,7 @@ const remainingInvited = remaining<Invited>({
   sessionEpoch: newerValue,
   externalId: newerIf(({ newer }) => newer.externalId !== undefined),
   issuer: newerIf(({ newer }) => newer.externalId !== undefined),
-  // Every invitation names its cluster's restore count, so none is valid after a restore, whoever has issued it.
+  // Every invitation names its cluster's restore count, so no invitation is valid after a restore, regardless of its issuer.
   invitation: 'rolledBack',
   invitedBy: 'rolledBack',
 });

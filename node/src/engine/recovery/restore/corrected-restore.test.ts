@@ -5,6 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { eraseOwnerClicks } from '../../../services/analytics/click-storage/erase-clicks.ts';
+import { findReports } from '../../../services/analytics/shared-reports/storage/report-records.ts';
 import { linearizable, splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
 import { namesIn } from '../backup/testing/keys.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
@@ -104,6 +105,24 @@ it.each([0, 86_400_000])('an erasure spares what came after it, with a trash of 
   const restored = await restore(mistaken, old.backups, objects, { backup: 'thursday', again: true, historyMs });
   expect(await restored.link('x')).toMatchObject({ url: `${url}new`, disabled: false });
   expect(await heads(restored)).toEqual(await heads(old));
+});
+
+it('an erasure also deletes the shared reports that the erasing cluster never had', async () => {
+  const restored = await corrected({
+    monday: async ({ create }) => create('flyer'),
+    async tuesday({ run, sharedReports }) {
+      for (const subject of [{ code: 'flyer' }, { tag: 'sale', creatorId: 'ann' }, { tag: 'sale', creatorId: 'bob' }])
+        await run(
+          sharedReports.create({ ...subject, allDomains: subject.tag !== undefined, issuerId: 'key:a' }, timeout),
+        );
+    },
+    async mistaken({ run, links, cluster }) {
+      await run(links.purge('flyer', timeout));
+      await run(eraseOwnerClicks(cluster.dependencies, 'ann', timeout));
+    },
+  });
+  const reports = await restored.run(Array.fromAsync(findReports(restored.cluster.dependencies, {}, timeout)));
+  expect(reports.map(({ value }) => value.creatorId)).toEqual(['bob']);
 });
 
 it('the restrictions that the first restore added itself are no withdrawals', async () => {

@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Erases the records of the links that a newer state has purged, as `purgeLink` does, and the statistics of the owners whom
-// it has erased, as `eraseOwnerClicks` does. The generators throw ChunkCorruptError, ObjectMissingError and ObjectStoreError.
+// Erases the records of the links that a newer state has purged, as `purgeLink` does, and the statistics and shared reports
+// of the owners whom it has erased. The generators throw ChunkCorruptError, ObjectMissingError and ObjectStoreError.
 import { compareBytes, emptyBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { isReport } from '../../../core/access/stored-report.ts';
+import { readShape } from '../../../core/cluster/map-codec.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import { afterPurge, decodeEvent, encodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordRow } from '../../../core/statemachine/rows/record-row.ts';
-import { erasedHead, restartedHead } from '../../../core/statemachine/rows/series-row.ts';
+import {
+  erasedHead,
+  internalSeries,
+  overviewQualifiers,
+  restartedHead,
+} from '../../../core/statemachine/rows/series-row.ts';
 import { kindsWith } from './record-rules.ts';
 import type { Erasure } from './record-rules.ts';
 import { changedRecord } from './row-changes.ts';
@@ -70,6 +77,10 @@ const erasures: Readonly<Record<Erasure, Erase>> = {
     if (kept.length === entries.length) return false;
     return kept.length === 0 ? deleted : () => lasting(utf8(JSON.stringify(kept)));
   },
+  report(_, { value }, { codes, owners }) {
+    const { code = '', creatorId = '' } = readShape(value, isReport) ?? {};
+    return (codes.has(code) || owners.has(internalSeries(creatorId, overviewQualifiers.creator))) && deleted;
+  },
   marker: (id, _, { codes, owners }) => (codes.has(id) || owners.has(id)) && (() => lasting(emptyBytes)),
 };
 
@@ -83,8 +94,9 @@ export async function* erasedRecords(
     compareBytes(shard.start, utf8(id)) <= 0 && (shard.end === undefined || compareBytes(utf8(id), shard.end) < 0);
   const isAffected = [...erased.codes, ...erased.owners].map(routingKeyOf).some(isHere);
   for (const erasure of Object.keys(erasures) as Erasure[]) {
-    // Only the record of an external ID can be in another shard than its link.
-    if (erasure === 'unlisted' ? erased.codes.size === 0 : !isAffected) continue;
+    // Only a shared report and the record of an external ID can be in another shard than their link or owner.
+    const isInAnyShard = erasure === 'unlisted' || erasure === 'report';
+    if (isInAnyShard ? erased.codes.size + erased.owners.size === 0 : !isAffected) continue;
     // Only a newer state may have a marker, or the head of a series whose clicks are all in segments.
     const compared = erasure === 'head' || erasure === 'marker' ? states : states.slice(0, 1);
     for (const table of kindsWith('erased', erasure)) {

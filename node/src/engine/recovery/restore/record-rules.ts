@@ -9,7 +9,7 @@ interface RecordRule {
    */
   readonly compared?: 'access' | 'link';
   /** What happens to the record if a newer state has purged its link or erased its owner. See `erased-records.ts`. */
-  readonly erased?: 'deleted' | 'clicks' | 'head' | 'redacted' | 'marker' | 'unlisted';
+  readonly erased?: 'deleted' | 'clicks' | 'head' | 'redacted' | 'marker' | 'unlisted' | 'report';
 }
 
 const access = { compared: 'access' } as const;
@@ -21,7 +21,8 @@ const recordRules = {
   user: access,
   deactivation: access,
   team: access,
-  sharedReport: access,
+  // A cluster that was restored from an earlier state may never have had the reports of what it erased.
+  sharedReport: { ...access, erased: 'report' },
   webhook: access,
 
   linkHistory: { compared: 'link' },
