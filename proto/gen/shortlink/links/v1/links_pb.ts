@@ -1253,7 +1253,7 @@ export const LinksService: GenService<{
   },
   /**
    * Creates up to 1,000 links. Each row succeeds or fails on its own, and the results are in the order of the rows.
-   * The response can be larger than the 4 MiB that clients accept by default: see docs/links.md.
+   * The response can be larger than the 4 MiB that clients accept by default: see docs/reference/link-rules.md.
    *
    * @generated from rpc shortlink.links.v1.LinksService.BatchCreateLinks
    */
