@@ -12,7 +12,7 @@ export interface KnownDifference {
 }
 
 interface DeliberateDifference {
-  /** Words that identify one row of the upgrade table in this release's section of CHANGELOG.md. */
+  /** Words that identify one row of the upgrade tables in this release's section of CHANGELOG.md. */
   readonly step: string;
   /** The lines that tools/compat/interfaces.test.ts reports. */
   readonly interfaces?: readonly string[];
