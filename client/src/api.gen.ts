@@ -1294,7 +1294,7 @@ export interface AuditEvent {
   readonly url?: string;
   /** Every destination after the change: `url`, `expiredUrl`, `urlTemplate` and rules. Erased by a purge. */
   readonly destinations?: ReadonlyArray<EventDestination>;
-  /** The new owner after a transfer, or the owner of a clicked link. Erased by a purge. */
+  /** The owner of the link after the change. Erased by a purge. Below feature level 13, only transfers and clicks have it. */
   readonly creatorId?: string;
   /** The external ID of the link. Erased by a purge. */
   readonly externalId?: string;

@@ -50,7 +50,7 @@ it(
     leader.start({ SHORTLINK_EVENTS_KEEP_DAYS: '0' });
     await expect.poll(async () => (await api.getCluster()).audit.state, patiently).toBe('inconsistent');
     const { out, err } = await cli(cluster, 'events', '--code', 'docs', '--since', '1h');
-    expect(out).toMatch(/link\.updated +anonymous +anonymous +docs +url https:\/\/example\.com\/new$/m);
+    expect(out).toMatch(/link\.updated +anonymous +anonymous +docs +url owner=anonymous https:\/\/example\.com\/new$/m);
     expect(err).toContain('some changes are not audited, because nodes disagree about events.keepDays');
   },
 );

@@ -35,7 +35,9 @@ export const auditEvent = z
     creatorId: z
       .string()
       .optional()
-      .describe('The new owner after a transfer, or the owner of a clicked link. Erased by a purge.'),
+      .describe(
+        'The owner of the link after the change. Erased by a purge. Below feature level 13, only transfers and clicks have it.',
+      ),
     externalId: z.string().optional().describe('The external ID of the link. Erased by a purge.'),
     clicks: natural.optional().describe('The number of clicks that a `link.clicked` event stands for.'),
     clickedAt: timestamp

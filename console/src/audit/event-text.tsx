@@ -105,7 +105,7 @@ function LinkChange({ event }: EventProps): VNode {
         <bdi>{linkName(subject)}</bdi>
       </a>
       {clicks !== undefined && <small>{plural(clicks, 'click')}</small>}
-      {creatorId !== undefined && clicks === undefined && (
+      {creatorId !== undefined && fields?.includes('creatorId') && (
         <>
           {' '}
           to <OwnerName id={creatorId} />

@@ -10,7 +10,8 @@ async function start(eventsKeepMs = 86_400_000) {
   const api = await startApi({ eventsKeepMs });
   onTestFinished(async () => api.server.close());
   const run = async (...args: string[]) => runCli(['events', '--api', api.origin, '--token', adminToken, ...args]);
-  const create = async (code: string) => api.links.create({ code, url: `https://example.com/${code}` }, options);
+  const create = async (code: string) =>
+    api.links.create({ code, url: `https://example.com/${code}`, creatorId: 'acme' }, options);
   return { api, run, create };
 }
 
@@ -18,7 +19,7 @@ it('prints events as a table, and can resume an NDJSON export from a cursor', as
   const { run, create } = await start();
   await create('a');
   expect((await run('--since', '2030-01-01', '--type', 'link.created,link.deleted')).out.split('\n')[1]).toBe(
-    '2030-01-01T00:00:00.000Z  link.created  ann\\u{1b}  -           a        https://example.com/a',
+    '2030-01-01T00:00:00.000Z  link.created  ann\\u{1b}  -           a        owner=acme https://example.com/a',
   );
   expect((await run('--since', '2030-01-02', '--output', 'json')).out).toBe('[]');
   const first = await run('--output', 'ndjson');

@@ -61,6 +61,30 @@ it('records one event for each kind of change (EV-I1)', () => {
   expect(audit(shard, ...shard.findExpired(2000))).toMatchObject([{ type: 'link.expired', actor: undefined }]);
 });
 
+it.each([
+  [12, [undefined, undefined, 'bob', undefined, undefined, undefined, undefined, undefined, undefined, undefined]],
+  [13, ['ann', 'ann', 'bob', 'bob', 'bob', 'bob', undefined, undefined, 'cy', 'cy']],
+])('at level %i, the events of a link name these owners until it is purged: %j', (level, owners) => {
+  const shard = new TestShard();
+  shard.state.level = level;
+  const link = { ...linkOf(new TestShard().apply(createLink('x'))), creatorId: 'cy', expiresAtMs: 1500 };
+  const events = audit(
+    shard,
+    createLink('a', { creatorId: 'ann' }),
+    updateLink('a', { disabled: true }),
+    { type: 'transferLink', dedup: dedup(), code: 'a', creatorId: 'bob', ifRevision: undefined },
+    withHistory(deleteLink('a'), keepMs),
+    withHistory(block('a', true), keepMs),
+    withHistory(block('a', false), keepMs),
+    { type: 'purgeLink', dedup: dedup(), code: 'a' },
+    block('a', true),
+    { type: 'importLink', code: 'b', link, removal: undefined, versions: [], keepMs },
+  );
+  shard.timeMs = 2000;
+  const expiry = audit(shard, ...shard.findExpired(2000));
+  expect([...events, ...expiry].map(({ creatorId }) => creatorId)).toEqual(owners);
+});
+
 it("an import's change is a transfer only if it changes nothing else", () => {
   const shard = new TestShard();
   let link = linkOf(shard.apply(createLink('a')));

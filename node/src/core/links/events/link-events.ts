@@ -29,6 +29,9 @@ import { decodeLinkRow, linkIn, revisionOf } from '../rows/link-row.ts';
 import type { LinkRow } from '../rows/link-row.ts';
 import type { Link } from '../rows/link.ts';
 
+/** From this level, every event of a link has its creator ID. Below it, only a change of the owner has. */
+const namedOwnerLevel = 13;
+
 type ApplyCommand = (context: ApplyContext, command: Command) => CommandResult;
 
 /** Returns the commands followed by `recordEvents`, or unchanged if none of them can change a link. */
@@ -107,6 +110,7 @@ export function recordingEvents(audit: RecordEvents, apply: ApplyCommand): Apply
       const otherDestinations = audit.hasDestinations === true ? otherDestinationsOf(after, type) : undefined;
       // Webhooks do not receive imports by default, which must not let a member hide a destination from a scanner.
       const isCreate = type === 'link.imported' && isRestricted === true && (url ?? otherDestinations) !== undefined;
+      const named = hasOwners && type !== 'link.purged' ? link : undefined;
       const event: AuditEvent = {
         id: eventIdAt(audit, first + i),
         type: isCreate ? 'link.created' : type,
@@ -119,8 +123,8 @@ export function recordingEvents(audit: RecordEvents, apply: ApplyCommand): Apply
         fields,
         url,
         otherDestinations,
-        creatorId,
-        externalId: hasOwners && type !== 'link.purged' ? link?.externalId : undefined,
+        creatorId: ownerIn(context, named, creatorId),
+        externalId: named?.externalId,
         owners: hasOwners && link !== undefined ? ownersOf(link, oldLink) : undefined,
       };
       putEvent(rows, event, audit.keepMs);
@@ -128,6 +132,10 @@ export function recordingEvents(audit: RecordEvents, apply: ApplyCommand): Apply
     rows.count();
     return result;
   };
+}
+
+function ownerIn({ state }: ApplyContext, link: Link | undefined, newOwner: string | undefined): string | undefined {
+  return state.level >= namedOwnerLevel ? link?.creatorId : newOwner;
 }
 
 /** A tombstone has no owner, so the commands that change one take the link from its history. */

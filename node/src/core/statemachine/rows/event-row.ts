@@ -31,7 +31,7 @@ export interface AuditEvent {
   readonly fields: readonly string[];
   /** The link's URL after the change. A purge erases it. */
   readonly url?: string | undefined;
-  /** The link's new creator ID if it changed, or its creator ID at a click. A purge erases it. */
+  /** The link's creator ID after the change, or at a click. A purge erases it. */
   readonly creatorId?: string | undefined;
   /** The result of a request: `ok` or an error kind. */
   readonly outcome?: string | undefined;

@@ -36,7 +36,7 @@ async function allPages(query: string): Promise<string[]> {
 }
 
 it('records who changed which fields of a link, but not its password', async () => {
-  await create('a');
+  await api.request('POST', '/api/v1/links', { body: { code: 'a', url, creatorId: 'acme' } });
   await api.request('PATCH', '/api/v1/links/a', { body: { url: `${url}2`, password: 'hunter22' }, token: adminToken });
   await api.request('DELETE', '/api/v1/links/a');
   await api.request('POST', '/api/v1/links:restore', { body: { code: 'a' } });
@@ -45,6 +45,7 @@ it('records who changed which fields of a link, but not its password', async () 
     time: '2030-01-01T00:00:00.000Z',
     subject: 'a',
     actor: 'app',
+    creatorId: 'acme',
   };
   expect(JSON.stringify(await list())).not.toContain('hunter22');
   expect((await list()).events).toMatchObject([
