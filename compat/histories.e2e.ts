@@ -36,9 +36,10 @@ describe('results are those of the last release, unless a difference is declared
   }
 
   // The first run installs the release.
-  test.for([1, 2, 3])('with seed %i', { timeout: 900_000 }, async (seed, context) =>
-    compareWhole({ seed, length, omitted: restarts }, context),
-  );
+  const compareSeed = async (seed: number, context: TestContext): Promise<void> =>
+    compareWhole({ seed, length, omitted: restarts }, context);
+  test.for([2])('with seed %i', { timeout: 900_000 }, compareSeed);
+  test.for([1, 3])('with seed %i', slow, compareSeed);
   test.for(fullTierSeeds(60))('with the further seed %i', slow, async (seed, context) => {
     await compare({ seed, length }, context);
   });

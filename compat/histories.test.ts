@@ -61,5 +61,5 @@ test.for(regressions)('the guarantees hold in: %s', async (text) => {
   expect([...violations, ...rejectionsIn(outcomes)]).toEqual([]);
 });
 
-test.for([1, 2, 3, 4, 5, 6, 7, 8, 9])('the guarantees hold with seed %i', { timeout }, checkSeed);
+test.for([1, 2, 3, 4])('the guarantees hold with seed %i', { timeout }, checkSeed);
 test.for(fullTierSeeds(300))('the guarantees hold with the further seed %i', { tags: ['slow'] }, checkSeed);

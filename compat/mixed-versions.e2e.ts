@@ -57,12 +57,17 @@ interface Scene {
   readonly workload: Workload;
 }
 
+it(`a cluster of release ${lastRelease} can be upgraded under load`, { timeout }, async (context) => {
+  await using cluster = await startReleased(context, lastRelease, 1);
+  await upgrade(cluster, { rollsBack: false });
+});
+
 it(
-  `a cluster of release ${lastRelease} can be upgraded under load, and rolled back until its feature level is raised`,
-  { timeout },
+  `a cluster of release ${lastRelease} can be rolled back under load until its feature level is raised`,
+  { timeout, tags: ['slow'] },
   async (context) => {
     await using cluster = await startReleased(context, lastRelease, 1);
-    await upgradeAndRollBack(cluster);
+    await upgrade(cluster, { rollsBack: true });
   },
 );
 
@@ -77,7 +82,7 @@ it(
       await start(cluster, node, program);
     }
     await waitForLevel(cluster.nodes, levelOf(outdatedRelease));
-    await upgradeAndRollBack(cluster);
+    await upgrade(cluster, { rollsBack: true });
   },
 );
 
@@ -193,8 +198,11 @@ it(
   },
 );
 
-/** Upgrades a cluster of the last release node by node, rolls it back, upgrades it again and raises its feature level. */
-async function upgradeAndRollBack(cluster: TestCluster): Promise<void> {
+/**
+ * Upgrades a cluster of the last release node by node, and raises its feature level. With `rollsBack`, the cluster is first
+ * upgraded and rolled back, while its leaders are killed.
+ */
+async function upgrade(cluster: TestCluster, { rollsBack }: { readonly rollsBack: boolean }): Promise<void> {
   const released = cluster.node(0).program;
   await streamsReady(cluster.nodes.map(({ live }) => live));
   await using workload = new Workload(
@@ -213,20 +221,28 @@ async function upgradeAndRollBack(cluster: TestCluster): Promise<void> {
     expect(now).toMatchObject([...answers]);
   };
   const visits = new CountedVisits(cluster.nodes);
-  const writeAndKill = async (leader: TestNode): Promise<void> => {
+  const write = async (): Promise<void> => {
     await waitForLevel(cluster.nodes, minimumLevel);
     await records.write();
     await visits.visitEveryNode();
     // Replicas of both versions must produce identical chunks.
     expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0, err: '' });
-    await killAsLeader(leader, scene);
   };
-  const endMs = performance.now() + minutes * 60_000;
-  do {
-    await rollTo(shortlink, scene, writeAndKill);
-    await rollTo(released, scene, writeAndKill);
-  } while (performance.now() < endMs);
-  await rollTo(shortlink, scene, expectSameAnswers);
+  if (rollsBack) {
+    const writeAndKill = async (leader: TestNode): Promise<void> => {
+      await write();
+      await killAsLeader(leader, scene);
+    };
+    const endMs = performance.now() + minutes * 60_000;
+    do {
+      await rollTo(shortlink, scene, writeAndKill);
+      await rollTo(released, scene, writeAndKill);
+    } while (performance.now() < endMs);
+  }
+  await rollTo(shortlink, scene, async () => {
+    if (!rollsBack && answers === undefined) await write();
+    await expectSameAnswers();
+  });
 
   expect(await cli(cluster, 'level', '--raise', String(newestLevel))).toMatchObject({ exitCode: 0 });
   await visits.visitEveryNode();

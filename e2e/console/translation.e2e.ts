@@ -57,7 +57,7 @@ async function compare(plain: Page, translated: Page) {
   };
 }
 
-test('the main screens keep updating after the browser has translated them', { tags: ['smoke'] }, async () => {
+test('the main screens keep updating after the browser has translated them', async () => {
   await addLink('summer-sale', 1200, 34_000);
   await addLink('winter', 5, 60);
   const [plain, translated] = [await site.open(), await site.open()];

@@ -22,31 +22,27 @@ async function burst<T>(send: () => Promise<T>): Promise<readonly T[]> {
   return [...new Set(await Promise.all(Array.from({ length: 500 }, send)))];
 }
 
-test(
-  'a new node with 512 MiB serves 500 concurrent small requests over HTTP and gRPC',
-  { tags: ['smoke'] },
-  async () => {
-    await using cluster = await TestCluster.start({ nodes: 1, set: ['node.memoryBytes=512MiB'] });
-    const node = cluster.node(0);
-    const links = `${node.api}/api/v1/links`;
-    const page = Array.from({ length: 1000 }, (_, i) => ({ url, code: `link${i}`, creatorId: 'a' }));
-    expect(await statusOf(`${links}:batch`, { links: page })).toBe(200);
-    expect(await burst(async () => statusOf(`${links}/link1`))).toEqual([200]);
-    expect(await burst(async () => statusOf(links, { url }))).toEqual([201]);
-    expect(await statusOf(`${links}?creatorId=a&limit=1000`)).toBe(200);
-    expect(await burst(async () => statusOf(`${links}?creatorId=a&limit=1`))).toEqual([200]);
+test('a new node with 512 MiB serves 500 concurrent small requests over HTTP and gRPC', async () => {
+  await using cluster = await TestCluster.start({ nodes: 1, set: ['node.memoryBytes=512MiB'] });
+  const node = cluster.node(0);
+  const links = `${node.api}/api/v1/links`;
+  const page = Array.from({ length: 1000 }, (_, i) => ({ url, code: `link${i}`, creatorId: 'a' }));
+  expect(await statusOf(`${links}:batch`, { links: page })).toBe(200);
+  expect(await burst(async () => statusOf(`${links}/link1`))).toEqual([200]);
+  expect(await burst(async () => statusOf(links, { url }))).toEqual([201]);
+  expect(await statusOf(`${links}?creatorId=a&limit=1000`)).toBe(200);
+  expect(await burst(async () => statusOf(`${links}?creatorId=a&limit=1`))).toEqual([200]);
 
-    const client = new Client(node.grpc, ChannelCredentials.createInsecure());
-    onTestFinished(() => client.close());
-    const grpc = serviceClient(LinksService, client);
-    const creation = create(CreateLinkRequestSchema, { link: { url } });
-    const lookup = create(GetLinkRequestSchema, { code: 'link1' });
-    expect(await burst(async () => (await grpc.createLink(creation)).link?.url)).toEqual([url]);
-    expect(await burst(async () => (await grpc.getLink(lookup)).link?.url)).toEqual([url]);
-    expect(await metric(node, 'shortlink_node_memory_limit_bytes')).toBe(512 * 2 ** 20);
-    expect(await metric(node, 'shortlink_node_memory_used_bytes')).toBeGreaterThan(0);
-  },
-);
+  const client = new Client(node.grpc, ChannelCredentials.createInsecure());
+  onTestFinished(() => client.close());
+  const grpc = serviceClient(LinksService, client);
+  const creation = create(CreateLinkRequestSchema, { link: { url } });
+  const lookup = create(GetLinkRequestSchema, { code: 'link1' });
+  expect(await burst(async () => (await grpc.createLink(creation)).link?.url)).toEqual([url]);
+  expect(await burst(async () => (await grpc.getLink(lookup)).link?.url)).toEqual([url]);
+  expect(await metric(node, 'shortlink_node_memory_limit_bytes')).toBe(512 * 2 ** 20);
+  expect(await metric(node, 'shortlink_node_memory_used_bytes')).toBeGreaterThan(0);
+});
 
 test('without a quorum, the ID of a failed request leads to its cause in the log', async () => {
   await using cluster = await TestCluster.start({ nodes: 3 });

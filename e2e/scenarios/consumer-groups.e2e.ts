@@ -89,7 +89,7 @@ it(
 
 it(
   'the documented CLI commands manage a consumer group, and a metric reports the group’s lag',
-  { tags: ['smoke'], timeout },
+  { timeout },
   async () => {
     await cli('topic', 'create', 'events', '--partitions', '2');
     await cli('group', 'reset', 'events', 'audit', 'latest');

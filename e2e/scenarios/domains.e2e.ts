@@ -27,7 +27,7 @@ async function visit({ redirect }: TestNode, host: string, target: string): Prom
 
 it(
   'a link with a Unicode code on a custom domain works before and after an upload and a restart',
-  { tags: ['smoke'], timeout: 300_000 },
+  { timeout: 300_000 },
   async () => {
     await using store = directoryStore();
     await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: [`objectStore.url=${store.url}`] });

@@ -53,48 +53,44 @@ async function exported(reason: string, ...nodes: readonly TestNode[]): Promise<
   );
 }
 
-test(
-  'clicks that a nearly full disk holds are reported, and a shutdown commits them',
-  { tags: ['smoke'] },
-  async () => {
-    const node = cluster.node(2);
-    expect(await cli(cluster, 'link', 'create', 'https://example.com/', '--code', 'held')).toMatchObject({
-      exitCode: 0,
-    });
-    await healthy();
-    await node.kill();
-    await reported('NodeUnknown', node);
-    await exported('NodeUnknown', cluster.node(0), cluster.node(1));
-    node.start({ SHORTLINK_STREAMS_MIN_FREE_BYTES: String(2 ** 40) });
-    await cluster.ready();
-    await healthy();
+test('clicks that a nearly full disk holds are reported, and a shutdown commits them', async () => {
+  const node = cluster.node(2);
+  expect(await cli(cluster, 'link', 'create', 'https://example.com/', '--code', 'held')).toMatchObject({
+    exitCode: 0,
+  });
+  await healthy();
+  await node.kill();
+  await reported('NodeUnknown', node);
+  await exported('NodeUnknown', cluster.node(0), cluster.node(1));
+  node.start({ SHORTLINK_STREAMS_MIN_FREE_BYTES: String(2 ** 40) });
+  await cluster.ready();
+  await healthy();
 
-    const visited = cluster.node(1);
-    for (let i = 0; i < 50; i++) await fetch(`${visited.redirect}/held`, { redirect: 'manual' });
-    await reported('ClicksHeld', visited);
-    await exported('ClicksHeld', visited);
-    const cause = 'a node’s disk is nearly full (streams.minFreeBytes)';
-    const stats = async () => get<Api.ClickStats>('clicks?code=held');
-    const held = await stats();
-    expect(held).toMatchObject({ partial: true, total: 0 });
-    expect(held.clicksHeld).toContain(cause);
-    expect(await get('clicks:export?code=held&format=json')).toMatchObject({ clicksHeld: held.clicksHeld });
-    expect(await get('availability')).toMatchObject({
-      changes: 'available',
-      health: 'warning',
-      clicksHeld: held.clicksHeld,
-    });
-    expect((await cli(cluster, 'info')).out).toContain(`ClicksHeld on ${visited.name}`);
-    expect(visited.log).toContain(cause);
-    expect(await visited.isReady()).toBe(true);
+  const visited = cluster.node(1);
+  for (let i = 0; i < 50; i++) await fetch(`${visited.redirect}/held`, { redirect: 'manual' });
+  await reported('ClicksHeld', visited);
+  await exported('ClicksHeld', visited);
+  const cause = 'a node’s disk is nearly full (streams.minFreeBytes)';
+  const stats = async () => get<Api.ClickStats>('clicks?code=held');
+  const held = await stats();
+  expect(held).toMatchObject({ partial: true, total: 0 });
+  expect(held.clicksHeld).toContain(cause);
+  expect(await get('clicks:export?code=held&format=json')).toMatchObject({ clicksHeld: held.clicksHeld });
+  expect(await get('availability')).toMatchObject({
+    changes: 'available',
+    health: 'warning',
+    clicksHeld: held.clicksHeld,
+  });
+  expect((await cli(cluster, 'info')).out).toContain(`ClicksHeld on ${visited.name}`);
+  expect(visited.log).toContain(cause);
+  expect(await visited.isReady()).toBe(true);
 
-    await visited.terminate();
-    expect(await stats()).toMatchObject({ total: 50 });
-    await node.kill();
-    await Promise.all([node.startUntilReady(), visited.startUntilReady()]);
-    await healthy();
-  },
-);
+  await visited.terminate();
+  expect(await stats()).toMatchObject({ total: 50 });
+  await node.kill();
+  await Promise.all([node.startUntilReady(), visited.startUntilReady()]);
+  await healthy();
+});
 
 test('a leader that cannot read the object store does not report a fresh checkpoint', async () => {
   await healthy();

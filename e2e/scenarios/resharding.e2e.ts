@@ -98,7 +98,7 @@ test('an invalid split, merge or cancellation is rejected with an error that exp
   expect((await shard('cancel')).err).toContain('no split or merge is running');
 });
 
-test('`split --streams` moves the streams to their own shard', { tags: ['smoke', 'prerequisite'] }, async () => {
+test('`split --streams` moves the streams to their own shard', async () => {
   await data.countDuring(async () => {
     const out = expect.stringMatching(/^2 +\[min, 0x02\).*\n3 +\[0x02, max\)/m) as string;
     expect(await shard('split', 1, '--streams', '--wait')).toMatchObject({ exitCode: 0, out });

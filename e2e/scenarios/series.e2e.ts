@@ -110,7 +110,7 @@ it('series survive an upload to chunks, a Raft snapshot, a graceful shutdown and
   expect(await apiOf(cluster.node(1)).getSeries({ series: 'past' })).toMatchObject({ keepSeconds: 2e9 });
 });
 
-it('stopping shortlink dev with Ctrl-C flushes buffered series additions and clicks', { tags: ['smoke'] }, async () => {
+it('stopping shortlink dev with Ctrl-C flushes buffered series additions and clicks', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: ['counters.flushMs=60000'] });
   const node = cluster.node(1);
   await apiOf(node).createLink({ body: { code: 'last', url: 'https://example.com/' } });

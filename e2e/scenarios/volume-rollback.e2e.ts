@@ -137,7 +137,7 @@ async function expectBothHistories(nodes: number, hasChunks: boolean): Promise<v
   await expectRestored(['--from', backups.url, '--backup', 'latest'], [...shared, ...kept], other);
 }
 
-it('after a volume is rolled back, either history can be kept (M-I13)', { tags: ['smoke'], timeout }, async () => {
+it('after a volume is rolled back, either history can be kept (M-I13)', { timeout }, async () => {
   await expectBothHistories(1, false);
 });
 

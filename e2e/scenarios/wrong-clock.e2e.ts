@@ -25,48 +25,44 @@ async function signIn({ api }: TestNode): Promise<number> {
   return (await fetch(`${api}/api/v1/session`, { headers: { ...headers, cookie } })).status;
 }
 
-it(
-  'a start with the clock a year ahead is reported, and can be undone (T-I1)',
-  { tags: ['smoke'], timeout: 300_000 },
-  async () => {
-    await using store = directoryStore();
-    await using cluster = await TestCluster.start({
-      nodes: 1,
-      set: [`objectStore.url=${store.url}`, 'events.keepDays=30'],
-    });
-    const node = cluster.node(0);
-    const auth = authEnv(cluster.data);
-    const { api } = connect({ nodes: [node.api], token: adminToken, timeoutMs: 60_000 });
-    const clock = async (command: string) => cli(cluster, 'clock', command, '--token', adminToken);
-    const health = async () => JSON.stringify((await api.getCluster()).health);
-    const restart = async (aheadMs: number, state: string): Promise<void> => {
-      await cluster.kill();
-      node.start({ ...auth, ...clockEnv(Date.now() + aheadMs) });
-      await cluster.ready();
-      await eventually(state, async () => (await health()).includes(state) && node.log.includes(state));
-    };
-    const isActive = async () =>
-      (await api.searchLinks({ status: ['active'] })).links.some(({ code }) => code === 'expiring');
-    const expiresAt = new Date(Date.now() + 90 * dayMs).toISOString();
-    await connect({ nodes: [node.api] }).api.createLink({ body: { code: 'expiring', url, expiresAt } });
+it('a start with the clock a year ahead is reported, and can be undone (T-I1)', { timeout: 300_000 }, async () => {
+  await using store = directoryStore();
+  await using cluster = await TestCluster.start({
+    nodes: 1,
+    set: [`objectStore.url=${store.url}`, 'events.keepDays=30'],
+  });
+  const node = cluster.node(0);
+  const auth = authEnv(cluster.data);
+  const { api } = connect({ nodes: [node.api], token: adminToken, timeoutMs: 60_000 });
+  const clock = async (command: string) => cli(cluster, 'clock', command, '--token', adminToken);
+  const health = async () => JSON.stringify((await api.getCluster()).health);
+  const restart = async (aheadMs: number, state: string): Promise<void> => {
+    await cluster.kill();
+    node.start({ ...auth, ...clockEnv(Date.now() + aheadMs) });
+    await cluster.ready();
+    await eventually(state, async () => (await health()).includes(state) && node.log.includes(state));
+  };
+  const isActive = async () =>
+    (await api.searchLinks({ status: ['active'] })).links.some(({ code }) => code === 'expiring');
+  const expiresAt = new Date(Date.now() + 90 * dayMs).toISOString();
+  await connect({ nodes: [node.api] }).api.createLink({ body: { code: 'expiring', url, expiresAt } });
 
-    await restart(365 * dayMs, 'RetentionHeld');
-    await api.createLink({ body: { code: 'early', url } });
-    expect((await clock('correct')).err).toContain('fix the clock first');
+  await restart(365 * dayMs, 'RetentionHeld');
+  await api.createLink({ body: { code: 'early', url } });
+  expect((await clock('correct')).err).toContain('fix the clock first');
 
-    await restart(0, 'ShardTimeAhead');
-    expect(await signIn(node)).toBe(200);
-    expect((await visitWithRetry(node, 'expiring')).status).toBe(410);
-    expect(await isActive()).toBe(false);
+  await restart(0, 'ShardTimeAhead');
+  expect(await signIn(node)).toBe(200);
+  expect((await visitWithRetry(node, 'expiring')).status).toBe(410);
+  expect(await isActive()).toBe(false);
 
-    expect(await clock('correct')).toMatchObject({ exitCode: 0 });
-    await eventually('the link to redirect', async () => (await visitWithRetry(node, 'expiring')).status === 302);
-    await eventually('the search to find the link', isActive);
-    await eventually('the problem to end', async () => !/ShardTimeAhead|RetentionHeld/.test(await health()));
-    const { createdAt } = await api.createLink({ body: { code: 'ensuing', url } });
-    expect(Date.parse(createdAt)).toBeLessThan(Date.parse(expiresAt));
-    const { events } = await api.listEvents({ order: 'oldest' });
-    const ofLinks = events.filter(({ type }) => type.startsWith('link.'));
-    expect(ofLinks.map(({ subject }) => subject)).toEqual(['expiring', 'early', 'ensuing']);
-  },
-);
+  expect(await clock('correct')).toMatchObject({ exitCode: 0 });
+  await eventually('the link to redirect', async () => (await visitWithRetry(node, 'expiring')).status === 302);
+  await eventually('the search to find the link', isActive);
+  await eventually('the problem to end', async () => !/ShardTimeAhead|RetentionHeld/.test(await health()));
+  const { createdAt } = await api.createLink({ body: { code: 'ensuing', url } });
+  expect(Date.parse(createdAt)).toBeLessThan(Date.parse(expiresAt));
+  const { events } = await api.listEvents({ order: 'oldest' });
+  const ofLinks = events.filter(({ type }) => type.startsWith('link.'));
+  expect(ofLinks.map(({ subject }) => subject)).toEqual(['expiring', 'early', 'ensuing']);
+});

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Installs the client generators and JavaScript runtimes that e2e/clients uses. As a program, it installs those of
-// the integration tier.
+// Installs the client generators and JavaScript runtimes that e2e/clients uses.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -41,11 +40,4 @@ export async function installRuntime(runtime: keyof typeof runtimes): Promise<st
   const { name, version, file } = runtimes[runtime];
   const directory = await installNpmPackages(`clients/${runtime}-${version}`, [`${name}@${version}`]);
   return join(directory, 'node_modules', name, file);
-}
-
-if (import.meta.main) {
-  const installed = [installRuntime('bun'), installRuntime('deno')];
-  if (hasGo) installed.push(installGoGenerator());
-  if (hasPython) installed.push(installPythonTools());
-  console.log((await Promise.all(installed)).join('\n'));
 }

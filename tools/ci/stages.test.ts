@@ -26,12 +26,12 @@ test('CI runs every static check and every unit test', () => {
   expect(inCi).toEqual(expect.arrayContaining(namesOf(verifyStages())));
 });
 
-test('the integration tier runs every unit test file that the quick tier omits', () => {
-  const commandOf = (stage: string) => verifyStages().find(({ name }) => name === stage)?.command;
+test('another tier runs every unit test file that the quick tier omits', () => {
+  const commandOf = (stage: string) => [...verifyStages(), ...fullStages()].find(({ name }) => name === stage)?.command;
   const quick = new Set(commandOf('unit'));
   const omitted = sourceFiles().filter((path) => path.endsWith('.test.ts') && !quick.has(path));
   expect(omitted).toContain('operator/src/reconcile/reconciler.test.ts');
-  expect(commandOf('unit-integration')).toEqual(expect.arrayContaining(omitted));
+  expect(['unit-integration', 'slow-unit'].flatMap(commandOf)).toEqual(expect.arrayContaining(omitted));
 });
 
 test('every platform test belongs to a stage', () => {

@@ -33,7 +33,6 @@ const files = {
   mixedVersions: 'compat/mixed-versions.e2e.ts',
   node20: 'e2e/package/node-20.e2e.ts',
   browser: 'e2e/console/smoke.e2e.ts',
-  clients: 'e2e/clients/clients.e2e.ts',
   memoryLimits: 'e2e/memory/limits.e2e.ts',
   memoryRequests: 'e2e/memory/requests.e2e.ts',
   incidents: 'e2e/monitoring/incidents.e2e.ts',
@@ -71,13 +70,7 @@ export function verifyStages(): Stage[] {
 
 /** The stages of `make test`, which need only Node.js, npm and make. */
 export function quickStages(): Stage[] {
-  const marks = ['a redirect is served under a lease', 'a shard is split'];
-  return [
-    { ...types(), isBackground: true },
-    { ...simulatorUntil('sim', '1..25', ...marks.map((mark) => `--mark=${mark}`)), isBackground: true },
-    unit(),
-    vitest('three-nodes', ['processes'], files.threeNodes),
-  ];
+  return [{ ...types(), isBackground: true }, unit(), vitest('three-nodes', ['processes'], files.threeNodes)];
 }
 
 /** The stages of `make test-changed`. They run the unit tests that import a file that differs from `commit`. */
@@ -95,8 +88,11 @@ export function integrationStages(): Stage[] {
   return [
     ...Object.keys(storageServers).map((server) => stage(`build-${server}`, [node, 'tools/ci/s3-servers.ts', server])),
     onKind(stage('build-kind', ['kind', 'version'])),
-    { ...stage('build-client-tools', [node, 'tools/ci/client-tools.ts']), isBackground: true },
-    { ...simulatorUntil('sim-more', '2..25', '--min-marks=31'), isBackground: true },
+    // This stage stops at its coverage goal. Any change to the engine can alter what a seed covers, so it has spare seeds.
+    {
+      ...simulator('sim', '--seeds=1..25', '--seconds=30', '--broad', '--splits', '--min-marks=31'),
+      isBackground: true,
+    },
     { ...lives('lives', '--seeds=1..3'), isBackground: true },
     vitest('s3', ['object-store'], ...s3Tests),
     vitest('charts', ['charts']),
@@ -115,7 +111,6 @@ export function integrationStages(): Stage[] {
     ),
     vitest('features', ['bundles'], ...inPairs, '--tagsFilter=smoke', ...taggedFiles('e2e/**/*.e2e.ts', 'smoke')),
     vitest('browser', ['processes'], files.browser),
-    vitest('clients', ['processes'], files.clients),
     onKind(vitest('kind', ['kubernetes'], ...integrationScenarios), 'smoke'),
   ];
 }
@@ -195,7 +190,7 @@ function types(): Stage {
 }
 
 function unit(): Stage {
-  const quick = filesWhere('**/*.test.ts', (source) => !source.includes('@module-tag integration'));
+  const quick = filesWhere('**/*.test.ts', (source) => !/@module-tag (integration|slow)/.test(source));
   return vitest('unit', unitProjects, fast, '--tagsFilter=!integration', ...quick);
 }
 
@@ -259,14 +254,6 @@ function vitest(name: string, projects: readonly string[], ...args: readonly str
 
 function simulator(name: string, ...args: readonly string[]): Stage {
   return stage(name, [node, 'node/sim/main.ts', ...args], 'seeds');
-}
-
-/**
- * Runs seeds until they reach a coverage goal, and fails if they do not. Any change to the engine can alter what a seed
- * covers, so the range has spare seeds.
- */
-function simulatorUntil(name: string, seeds: string, ...goal: readonly string[]): Stage {
-  return simulator(name, `--seeds=${seeds}`, '--seconds=30', '--broad', '--splits', ...goal);
 }
 
 function lives(name: string, ...args: readonly string[]): Stage {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// @module-tag integration
+// @module-tag slow
 import { beforeEach, expect, it } from 'vitest';
 import { PluginRig } from '../cli/testing/plugin-rig.ts';
 import { resources } from '../desired/resources.ts';

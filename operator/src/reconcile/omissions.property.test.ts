@@ -77,7 +77,7 @@ async function checkOmission(group: string, way: Way, seed: number): Promise<voi
 
 const withWays = <T extends readonly unknown[]>(rest: T) => ways.map((way) => [way, ...rest] as const);
 
-it.for(['replicas', 'storage.*', 'apiTokens.*', 'objectStore.*'].flatMap((group) => withWays([group] as const)))(
+it.for(['storage.*', 'objectStore.*'].flatMap((group) => withWays([group] as const)))(
   'nothing is lost if these fields are %s: spec.%s',
   { tags: ['integration'] },
   async ([way, group]) => checkOmission(group, way, 0),

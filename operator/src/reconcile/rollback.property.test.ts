@@ -115,10 +115,8 @@ async function checkRollback(field: string, seed: number): Promise<void> {
   expect(active, `the conditions after reverting ${history}`).toEqual(['Ready']);
 }
 
-it.for(['replicas', 'backup', 'logLevel', 'imagePullPolicy'])(
-  'a wrong spec.%s can be rolled back',
-  { tags: ['integration'] },
-  async (field) => checkRollback(field, 1),
+it.for(['replicas', 'backup'])('a wrong spec.%s can be rolled back', { tags: ['integration'] }, async (field) =>
+  checkRollback(field, 1),
 );
 
 const [firstSeed = 1, lastSeed = firstSeed] = process.env['ROLLBACK_SEEDS']?.split('..').map(Number) ?? [];

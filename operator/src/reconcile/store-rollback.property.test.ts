@@ -110,7 +110,7 @@ it.for(origins)('a %s keeps a store that it used unobserved', { tags: ['integrat
   checkUsedStore(origin, 0),
 );
 
-it.for(origins)('the wrong store of a %s can be corrected', { tags: ['integration'] }, async (origin) =>
+it.for(origins)('the wrong store of a %s can be corrected', { tags: ['slow'] }, async (origin) =>
   checkWrongStore(origin, 0),
 );
 

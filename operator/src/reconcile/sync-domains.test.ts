@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, it, vi } from 'vitest';
 import { Scene } from './testing/scene.ts';
 

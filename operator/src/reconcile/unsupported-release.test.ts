@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// @module-tag integration
+// @module-tag slow
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { configFileOf } from '../../testing/node-files.ts';
 import { resources } from '../desired/resources.ts';

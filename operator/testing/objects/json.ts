@@ -48,13 +48,16 @@ export function plainCopy(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || plain.has(value)) return value;
   const copy: object = Array.isArray(value)
     ? value.map((one: unknown) => (one === undefined ? null : plainCopy(one as object)))
-    : Object.fromEntries(
-        Object.entries(value).flatMap(([name, one]: [string, unknown]) =>
-          one === undefined || one === null ? [] : [[name, plainCopy(one)] as const],
-        ),
-      );
+    : plainFields(value);
   plain.add(copy);
   return Object.freeze(copy);
+}
+
+function plainFields(value: object): object {
+  const copy: Record<string, unknown> = {};
+  for (const [name, one] of Object.entries(value))
+    if (one !== undefined && one !== null) copy[name] = plainCopy(one as object);
+  return copy;
 }
 
 /**

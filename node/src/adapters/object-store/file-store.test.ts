@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { execFileSync } from 'node:child_process';
 import {
   closeSync,

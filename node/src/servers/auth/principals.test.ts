@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { createHash, generateKeyPairSync } from 'node:crypto';
 import type { Permission } from '@shortlink/api/permissions.ts';
 import { defined } from '@shortlink/common/assert.ts';

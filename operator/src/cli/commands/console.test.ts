@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, it } from 'vitest';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { PodAccess } from '../../ports/pod-access.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // What imports and exports do without flags.
 import { existsSync } from 'node:fs';
 import { workbookOf } from '@shortlink/importer/testing/workbooks.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // A move from another system keeps its deletions, expiries, external IDs and click history.
 import { describe, expect, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // Every destination here is a loopback server that the test starts.
 import dns from 'node:dns/promises';
 import { connect } from '@shortlink/client';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // Withdrawn access stays withdrawn under other options, and a person outlasts their address and their provider.
 import type { Methods } from '@shortlink/client/api.gen.ts';
 import { defined } from '@shortlink/common/assert.ts';

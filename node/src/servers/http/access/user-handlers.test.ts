@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import type { CreatedPersonalKey, User } from '@shortlink/client/api.gen.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SystemRandom } from '../../../adapters/system/system-random.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import type { Api } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';

@@ -184,7 +184,7 @@ test('after an upgrade, a scan records the existing aliases, and warnings say so
   expect(shards.calls).toMatchObject([{ type: 'read' }, { type: 'read' }]);
 });
 
-test('another leader continues the scan', { tags: ['integration'] }, async () => {
+test('another leader continues the scan', { tags: ['slow'] }, async () => {
   const { shards, links, newScan, warnings } = await start({ aliasRecordRebuilds: undefined });
   const thousand = Array.from({ length: 1000 }, () => ({ url }));
   for (let i = 0; i < 56; i++) await links.createBatch(thousand, call);
@@ -195,7 +195,7 @@ test('another leader continues the scan', { tags: ['integration'] }, async () =>
   expect(await warnings()).toEqual(named('zzzzzzzzz'));
 });
 
-test('a former leader does not undo the end of the scan', { tags: ['integration'] }, async () => {
+test('a former leader does not undo the end of the scan', { tags: ['slow'] }, async () => {
   const { shards, links, dependencies, newScan } = await start({ aliasRecordRebuilds: undefined });
   const thousand = Array.from({ length: 1000 }, () => ({ url }));
   for (let i = 0; i < 56; i++) await links.createBatch(thousand, call);
