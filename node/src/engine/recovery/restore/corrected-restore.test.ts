@@ -5,7 +5,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
 import { eraseOwnerClicks } from '../../../services/analytics/click-storage/erase-clicks.ts';
-import { findReports } from '../../../services/analytics/shared-reports/storage/report-records.ts';
+import { reportStore } from '../../../services/analytics/shared-reports/storage/report-records.ts';
 import { linearizable, splitAt, timeout } from '../../resharding/testing/resharding-cluster.ts';
 import { namesIn } from '../backup/testing/keys.ts';
 import type { RestoreOptions } from './restore-cluster.ts';
@@ -121,8 +121,8 @@ it('an erasure also deletes the shared reports that the erasing cluster never ha
       await run(eraseOwnerClicks(cluster.dependencies, 'ann', timeout));
     },
   });
-  const reports = await restored.run(Array.fromAsync(findReports(restored.cluster.dependencies, {}, timeout)));
-  expect(reports.map(({ value }) => value.creatorId)).toEqual(['bob']);
+  const { records } = await restored.run(reportStore(restored.cluster.dependencies).list({ limit: 10 }, linearizable));
+  expect(records.map(({ value }) => value.creatorId)).toEqual(['bob']);
 });
 
 it('the restrictions that the first restore added itself are no withdrawals', async () => {
