@@ -49,6 +49,7 @@ import { benchSplit } from './workloads/split.ts';
 import { benchStreamClients } from './workloads/stream-clients.ts';
 import { benchStreams } from './workloads/streams.ts';
 import { benchWatchers } from './workloads/watchers.ts';
+import { benchWebhooks } from './workloads/webhooks.ts';
 import { benchWrites } from './workloads/writes.ts';
 
 const exitUsage = 2;
@@ -122,6 +123,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     'event-size': async () => benchEventSize({ ...sized, nodes: 1 }, processes),
     'click-cpu': async () => benchClickCpu(),
     'click-events': async () => benchClickEvents({ ...sized, nodes: flags.nodes }, processes),
+    webhooks: async () => benchWebhooks({ ...sized, nodes: flags.nodes }, processes),
     'click-storage': async () => benchClickStorage(flags.links),
     clicks: async () => benchClicks(sized, processes),
     analytics: async () => analytics({ ...served, scale: flags['scale-percent'] / 100 }, processes),

@@ -31,6 +31,7 @@ export const workloads = [
   'events',
   'event-reads',
   'event-size',
+  'webhooks',
   'load',
   'scale',
   'planners',
@@ -104,7 +105,7 @@ const flags = {
     default: 1_000_000,
     min: 1000,
     max: 100_000_000_000,
-    help: 'Total number of links (workloads: everyday, shorteners, release, chunk, clicks, click-events, click-storage, load, scale, size, search, attention, deletions, import, split, event-reads, event-size).',
+    help: 'Total number of links (workloads: everyday, shorteners, release, chunk, clicks, click-events, click-storage, load, scale, size, search, attention, deletions, import, split, event-reads, event-size, webhooks).',
   },
   loaded: {
     kind: 'string',
@@ -147,7 +148,7 @@ const flags = {
     default: 3,
     min: 1,
     max: 7,
-    help: 'Number of nodes (workloads: release, deletions, import, split, events, event-reads, click-events).',
+    help: 'Number of nodes (workloads: release, deletions, import, split, events, event-reads, click-events, webhooks).',
   },
   'round-trip': {
     kind: 'durationMs',
@@ -236,6 +237,7 @@ export function usage(): string {
     '  events     CPU time of creates with and without the audit log',
     '  event-reads  time to read pages of a large audit log',
     '  event-size   bytes per event of the audit log, on a volume and in chunks',
+    '  webhooks     events per second to a receiver that takes 50 ms',
     '  click-cpu  CPU time of capturing a click and of reading statistics, in one process',
     '  click-storage  CPU time, rows and bytes of committing and folding a day of clicks, in one process',
     '  load       time, CPU and memory of loading --links generated links into an object store, which --loaded keeps',

@@ -995,7 +995,7 @@ export interface Methods {
     /** The key ID. */
     readonly id: string;
   }, options?: CallOptions) => Promise<void>;
-  /** Create a webhook. The webhook receives the events from now on. Only this response contains its secret. It requires the audit log, and a cluster can have 20 webhooks. */
+  /** Create a webhook. The webhook receives the events from now on. Only this response contains its secret. A URL whose address the node may not contact is rejected. It requires the audit log, and a cluster can have 20 webhooks. */
   readonly createWebhook: (input: {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly body: Loose<NewWebhook>;
@@ -2028,10 +2028,18 @@ export interface CreatedWebhook {
   readonly types: ReadonlyArray<EventType>;
   /** Only the events of this owner’s links are sent, such as those of team:NAME. */
   readonly creatorId?: string;
-  /** active: events are being delivered. failing: the last delivery failed and will be retried. paused: events wait until the webhook is resumed. */
+  /** Present if requests have an `Authorization` header. */
+  readonly hasAuthorization?: true;
+  /** active: events are being delivered. failing: some or all deliveries fail, and will be retried. paused: events wait until the webhook is resumed. */
   readonly status: "active" | "failing" | "paused";
-  /** manual: an administrator paused it. failing: deliveries failed for a day. gone: the receiver returned 410. restored: the cluster was restored from a backup. */
+  /** manual: an administrator paused it. failing: deliveries failed for a day under an earlier release. gone: the receiver returned 410. restored: the cluster was restored from a backup. */
   readonly pauseReason?: "manual" | "failing" | "gone" | "restored";
+  /** What needs attention, and its remedy. The health of the cluster has it too. */
+  readonly warning?: string;
+  /** The number of links whose events wait for a retry, unless it is 0. */
+  readonly failingLinks?: number;
+  /** The events that were skipped, because the receiver rejected them for a day. */
+  readonly skipped?: SkippedEvents;
   /** The age of the oldest undelivered event, or 0. */
   readonly lagSeconds: number;
   /** Present if a shard is unavailable. The lag is then unknown, and the last result may be missing. */
@@ -3342,6 +3350,8 @@ export interface NewWebhook {
   readonly types?: ReadonlyArray<EventType>;
   /** Only the events of this owner’s links are sent, such as those of team:NAME. */
   readonly creatorId?: string;
+  /** The `Authorization` header of each request, such as `Bearer TOKEN`. No response contains it. Requires feature level 13. */
+  readonly authorization?: string;
 }
 
 export interface Node {
@@ -4076,6 +4086,12 @@ export interface SignInMethods {
   };
 }
 
+export interface SkippedEvents {
+  readonly count: number;
+  readonly lastEventId: string;
+  readonly lastSkippedAt: string;
+}
+
 export interface Split {
   /** The first routing key of the upper shard. By default, the key that divides the data evenly, or the middle of the range if there are too few keys to sample. */
   readonly atHex?: string;
@@ -4538,10 +4554,18 @@ export interface Webhook {
   readonly types: ReadonlyArray<EventType>;
   /** Only the events of this owner’s links are sent, such as those of team:NAME. */
   readonly creatorId?: string;
-  /** active: events are being delivered. failing: the last delivery failed and will be retried. paused: events wait until the webhook is resumed. */
+  /** Present if requests have an `Authorization` header. */
+  readonly hasAuthorization?: true;
+  /** active: events are being delivered. failing: some or all deliveries fail, and will be retried. paused: events wait until the webhook is resumed. */
   readonly status: "active" | "failing" | "paused";
-  /** manual: an administrator paused it. failing: deliveries failed for a day. gone: the receiver returned 410. restored: the cluster was restored from a backup. */
+  /** manual: an administrator paused it. failing: deliveries failed for a day under an earlier release. gone: the receiver returned 410. restored: the cluster was restored from a backup. */
   readonly pauseReason?: "manual" | "failing" | "gone" | "restored";
+  /** What needs attention, and its remedy. The health of the cluster has it too. */
+  readonly warning?: string;
+  /** The number of links whose events wait for a retry, unless it is 0. */
+  readonly failingLinks?: number;
+  /** The events that were skipped, because the receiver rejected them for a day. */
+  readonly skipped?: SkippedEvents;
   /** The age of the oldest undelivered event, or 0. */
   readonly lagSeconds: number;
   /** Present if a shard is unavailable. The lag is then unknown, and the last result may be missing. */
@@ -4561,6 +4585,8 @@ export interface WebhookChanges {
   readonly types?: ReadonlyArray<EventType>;
   /** The owner whose events are sent, or null for all owners. */
   readonly creatorId?: string | null;
+  /** The `Authorization` header, or null for none. If there is one, a change of `url` requires this field. */
+  readonly authorization?: string | null;
   readonly paused?: boolean;
   /** Makes you its creator, in place of those who set it up. */
   readonly takeOver?: true;

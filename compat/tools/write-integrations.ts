@@ -47,7 +47,7 @@ export async function writeCardAndLimit(node: TestNode): Promise<Query[]> {
 /** Writes click events, and a paused webhook for those of one owner. */
 export async function writeClickEvents(node: TestNode): Promise<Query[]> {
   const code = 'r1-reported';
-  const body = { url: 'http://127.0.0.1:1/clicks', types: ['link.clicked'], creatorId };
+  const body = { url: 'https://receiver.invalid/clicks', types: ['link.clicked'], creatorId };
   const { id } = (await send(node, { method: 'POST', path: '/api/v1/webhooks', body })) as { readonly id: string };
   await send(node, { method: 'PATCH', path: `/api/v1/webhooks/${id}`, body: { paused: true } });
   await createLink(node, code, { creatorId, externalId: 'Order-reported', reportClicks: true });

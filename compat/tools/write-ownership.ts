@@ -50,9 +50,9 @@ export async function writeFallback(node: TestNode, round: number): Promise<Quer
   return [getLink(code), { visit: code }];
 }
 
-/** Creates a paused webhook with two secrets. Nodes never call it, because its address is not allowed. */
+/** Creates a paused webhook with two secrets. Nodes never call it, because its host cannot exist. */
 export async function writeWebhook(node: TestNode): Promise<Query[]> {
-  const body = { url: 'http://127.0.0.1:1/', types: ['link.blocked'] };
+  const body = { url: 'https://receiver.invalid/', types: ['link.blocked'] };
   const { id } = (await send(node, { method: 'POST', path: '/api/v1/webhooks', body })) as { readonly id: string };
   await send(node, { method: 'PATCH', path: `/api/v1/webhooks/${id}`, body: { paused: true } });
   await post(node, `webhooks/${id}:rotate`, {});

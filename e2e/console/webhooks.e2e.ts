@@ -20,6 +20,7 @@ test('an administrator creates, tests, pauses, edits and deletes a webhook', { t
   await press(page, 'Create webhook');
   await capture(page, 'new-webhook', 'must be an absolute URL');
   await field(page, 'Receiver URL').fill(receiver.url);
+  await field(page, 'Authorization header').fill('Bearer token');
   await press(page, 'Create webhook');
   receiver.secret = await page.getByText('whsec_').innerText();
   await capture(page, 'webhook-secret', 'whsec_');
@@ -39,6 +40,11 @@ test('an administrator creates, tests, pauses, edits and deletes a webhook', { t
   await field(page, 'link.imported').check();
   await press(page, 'Save');
   await expect.poll(async () => (await site.api.listWebhooks()).webhooks[1]?.types).toContain('link.imported');
+  expect((await site.api.listWebhooks()).webhooks[1]?.hasAuthorization).toBe(true);
+  await choose(page, menu, 'Edit');
+  await field(page, 'Remove the header').check();
+  await press(page, 'Save');
+  await expect.poll(async () => (await site.api.listWebhooks()).webhooks[1]?.hasAuthorization).toBeUndefined();
   await choose(page, menu, 'Delete');
   await press(page, 'Delete webhook');
   await expect.poll(async () => (await site.api.listWebhooks()).webhooks).toHaveLength(1);

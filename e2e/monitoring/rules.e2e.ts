@@ -82,12 +82,13 @@ describe.skipIf('why' in found)(`the alerts${'why' in found ? ` (${found.why})` 
       series: `shortlink_node_health_problem{shortlink_cluster="${reason}", reason="${reason}", severity="${severity}"}`,
       values: '1x65',
     }));
-    // The alerts of these two states derive from other metrics.
+    // The alerts of these states derive from other metrics.
     const drops = {
       series: 'shortlink_node_visits_dropped_total{shortlink_cluster="CountsDropped"}',
       values: '0+1x65',
     };
     const peers = { series: 'shortlink_node_peer_connected{shortlink_cluster="PeersDisconnected"}', values: '0x65' };
+    const lag = { series: 'shortlink_node_webhook_lag_seconds{shortlink_cluster="WebhookLagging"}', values: '901x65' };
     const check = {
       expr: 'count by (alertname, shortlink_cluster) (ALERTS{alertstate="firing", shortlink_cluster!=""})',
       eval_time: '65m',
@@ -98,7 +99,7 @@ describe.skipIf('why' in found)(`the alerts${'why' in found ? ` (${found.why})` 
     };
     using folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-rules-'));
     const path = join(folder.path, 'states.json');
-    const tests = [{ interval: '1m', input_series: [...gauges, drops, peers], promql_expr_test: [check] }];
+    const tests = [{ interval: '1m', input_series: [...gauges, drops, peers, lag], promql_expr_test: [check] }];
     writeFileSync(path, JSON.stringify({ rule_files: [join(root, rulesFile)], tests }));
     const { exitCode, text } = await run('test', 'rules', path);
     expect(exitCode, text).toBe(0);

@@ -102,7 +102,11 @@ test(
     const api = clientOf(cluster);
     const [id, untrustedId] = [await subscribe(api, receiver), await subscribe(api, untrusted)];
     expect((await api.testWebhook({ id: untrustedId })).message).toContain('certificate');
-    const subjects = (): string => receiver.deliveries.map(({ data }) => data.subject).join(' ');
+    const subjects = (): string =>
+      receiver.deliveries
+        .map(({ data }) => data.subject)
+        .toSorted()
+        .join(' ');
 
     await api.updateWebhook({ id, body: { paused: true } });
     for (const code of ['a', 'z']) await api.createLink({ body: { code, url: 'https://example.com/' } });
@@ -126,9 +130,12 @@ test(
     await using copy = await TestCluster.start({ data, basePort, nodes: 1, env });
     await clientOf(copy).createLink({ body: { code: 'later', url: 'https://example.com/' } });
     expect(await clientOf(copy).getWebhook({ id })).toMatchObject({ status: 'paused', pauseReason: 'restored' });
+    await expect
+      .poll(async () => (await cli(copy, 'info')).out, { timeout: patienceMs })
+      .toContain(`shortlink webhook resume ${id}`);
     await staysTrueFor(4000, 'the restored cluster delivers no events', () => subjects() === 'a z');
     await clientOf(copy).updateWebhook({ id, body: { paused: false } });
-    await eventually('the new event', () => subjects() === 'a z later', patienceMs);
+    await eventually('the new event', () => subjects() === 'a later z', patienceMs);
     expect([...untrusted.deliveries, ...untrusted.errors]).toEqual([]);
   },
 );
@@ -158,14 +165,41 @@ test('the documented examples of webhooks, destination lists and link blocking w
   expect((await cli(cluster, 'link', 'create', 'https://example.org/')).err).toContain('links.allowedDestinations');
 });
 
-test('if webhooks.allowedNetworks is not set, a node sends nothing to a loopback receiver', { timeout }, async () => {
-  await using cluster = await TestCluster.start({ nodes: 1, set: ['events.keepDays=1'] });
-  const api = clientOf(cluster);
-  using receiver = await startReceiver();
-  const id = await subscribe(api, receiver);
-  await api.createLink({ body: { url: 'https://example.com/' } });
-  await expect
-    .poll(async () => api.getWebhook({ id }), { timeout: patienceMs })
-    .toMatchObject({ status: 'failing', lastResult: { message: expect.stringContaining('webhooks.allowedNetworks') } });
-  expect([...receiver.deliveries, ...receiver.errors]).toEqual([]);
-});
+test(
+  'if webhooks.allowedNetworks is not set, a node rejects a webhook to a loopback receiver',
+  { timeout },
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 1, set: ['events.keepDays=1'] });
+    const api = clientOf(cluster);
+    using receiver = await startReceiver();
+    await expect(subscribe(api, receiver)).rejects.toThrow('webhooks.allowedNetworks');
+    expect((await api.listWebhooks()).webhooks).toEqual([]);
+  },
+);
+
+test(
+  'a rejected event holds back only its link, also after a restart, and no log has the header',
+  { timeout },
+  async () => {
+    await using cluster = await TestCluster.start({ nodes: 1, set: [...set, 'log.level=debug'] });
+    const api = clientOf(cluster);
+    using receiver = await startReceiver();
+    const id = await subscribe(api, receiver);
+    await api.updateWebhook({ id, body: { authorization: 'Bearer hidden-token' } });
+    receiver.respond = () => (receiver.deliveries.at(-1)?.data.subject === 'a' ? 404 : 204);
+    const has = (type: string, code: string): boolean =>
+      receiver.deliveries.some((one) => one.type === type && one.data.subject === code);
+    await api.createLink({ body: { code: 'a', url: 'https://example.com/' } });
+    await api.deleteLink({ code: 'a' });
+    await expect.poll(async () => api.getWebhook({ id }), { timeout: patienceMs }).toMatchObject({ failingLinks: 1 });
+    await cluster.node(0).kill();
+    await cluster.node(0).startUntilReady();
+    await api.createLink({ body: { code: 'b', url: 'https://example.com/' } });
+    await eventually('the event of another link', () => has('link.created', 'b'), patienceMs);
+    expect(has('link.deleted', 'a')).toBe(false);
+    receiver.respond = () => 204;
+    await eventually('the held event', () => has('link.deleted', 'a'), patienceMs);
+    expect(cluster.node(0).log).toContain('audit event');
+    expect(cluster.node(0).log).not.toContain('hidden-token');
+  },
+);

@@ -358,6 +358,8 @@ function startJobs({ links, backup }: Config, services: Services, dependencies: 
   problems.watch(() => problemIf('PublicUrlCaptured', captureProblem(links.publicUrl, services.shards.map())));
   const { shards, backupRecord: record } = services;
   if (!backup.isChosen) problems.watch(stoppedBackupsProbe({ record, shards, clock: systemClock, onError }));
+  const deliverer = services.newWebhookDeliverer(onError);
+  problems.watch(() => deliverer.problems);
   return [
     problems,
     startPublicHostRecorder(
@@ -373,7 +375,7 @@ function startJobs({ links, backup }: Config, services: Services, dependencies: 
     services.newAliasScan({ onError, onRound: jobs.onRound }),
     services.newKeyMigration({ onError, onRound: jobs.onRound }),
     services.newExpiryJanitor({ onError, onRound: jobs.onRound }),
-    services.newWebhookDeliverer(onError),
+    deliverer,
     services.failedSignIns,
     services.newLagMonitor({ onGroups: groupMetrics(metrics), onError }),
   ];

@@ -11,7 +11,12 @@ const headers = {
   'webhook-signature': 'One signature for each valid secret, separated by spaces.',
 };
 
-const notice = z.object({ webhookId: z.string() }).meta({ id: 'WebhookNotice' });
+const notice = z
+  .object({
+    webhookId: z.string(),
+    eventId: z.string().optional().describe('The rejected event, if `events.missed` announces that it is skipped.'),
+  })
+  .meta({ id: 'WebhookNotice' });
 
 const body = z
   .object({

@@ -13,6 +13,11 @@ const url = z
   .meta({ format: 'uri', maxLength: webhookLimits.urlMaxBytes, description: 'The receiver’s http or https URL.' });
 const types = boundedArray(eventType, 64).refine((list) => list.length > 0, 'must name at least one event type');
 const creatorId = z.string().describe('Only the events of this owner’s links are sent, such as those of team:NAME.');
+const authorization = z.string().meta({
+  maxLength: webhookLimits.authorizationMaxBytes,
+  description:
+    'The `Authorization` header of each request, such as `Bearer TOKEN`. No response contains it. Requires feature level 13.',
+});
 
 export const webhookResult = z
   .object({
@@ -30,12 +35,23 @@ export const webhook = z
     url,
     types: z.array(eventType),
     creatorId: creatorId.optional(),
+    hasAuthorization: z.literal(true).optional().describe('Present if requests have an `Authorization` header.'),
     status: describedEnum({
       active: 'events are being delivered',
-      failing: 'the last delivery failed and will be retried',
+      failing: 'some or all deliveries fail, and will be retried',
       paused: 'events wait until the webhook is resumed',
     }),
     pauseReason: describedEnum(pauseReasons).optional(),
+    warning: z
+      .string()
+      .optional()
+      .describe('What needs attention, and its remedy. The health of the cluster has it too.'),
+    failingLinks: natural.optional().describe('The number of links whose events wait for a retry, unless it is 0.'),
+    skipped: z
+      .object({ count: natural, lastEventId: z.string(), lastSkippedAt: timestamp })
+      .meta({ id: 'SkippedEvents' })
+      .optional()
+      .describe('The events that were skipped, because the receiver rejected them for a day.'),
     lagSeconds: natural.describe('The age of the oldest undelivered event, or 0.'),
     partial: z
       .literal(true)
@@ -66,13 +82,14 @@ export const webhookOperations = {
     ...collection,
     method: 'POST',
     summary: 'Create a webhook',
-    description: `The webhook receives the events from now on. Only this response contains its secret. It requires the audit log, and a cluster can have ${webhookLimits.maxWebhooks} webhooks.`,
+    description: `The webhook receives the events from now on. Only this response contains its secret. A URL whose address the node may not contact is rejected. It requires the audit log, and a cluster can have ${webhookLimits.maxWebhooks} webhooks.`,
     headers: ['idempotencyKey'],
     body: z
       .strictObject({
         url,
         types: types.optional().describe('Defaults to all link events except `link.imported`.'),
         creatorId: creatorId.optional(),
+        authorization: authorization.optional(),
       })
       .meta({ id: 'NewWebhook' }),
     response: {
@@ -114,11 +131,18 @@ export const webhookOperations = {
         url: url.optional(),
         types: types.optional(),
         creatorId: creatorId.nullable().optional().describe('The owner whose events are sent, or null for all owners.'),
+        authorization: authorization
+          .nullable()
+          .optional()
+          .describe(
+            'The `Authorization` header, or null for none. If there is one, a change of `url` requires this field.',
+          ),
         paused: z.boolean().optional(),
         takeOver: z.literal(true).optional().describe('Makes you its creator, in place of those who set it up.'),
       })
       .meta({ id: 'WebhookChanges' }),
     response: { status: 200, description: 'The updated webhook.', schema: webhook },
+    errors: ['notFound', 'preconditionFailed'],
   }),
   rotateWebhookSecret: operation({
     ...byId,

@@ -535,7 +535,7 @@ groups:
       - alert: ShortLinkWorkStopped
         expr: |-
           max by (namespace, shortlink_cluster, reason) (max_over_time(
-            shortlink_node_health_problem{severity!="unknown", reason!~"Superseded|HistoryDiverged|Backup.*|VerificationOverdue|ObjectStoreFailing|CountsDropped|PeersDisconnected"}[2m]
+            shortlink_node_health_problem{severity!="unknown", reason!~"Superseded|HistoryDiverged|Backup.*|VerificationOverdue|ObjectStoreFailing|CountsDropped|PeersDisconnected|WebhookLagging"}[2m]
           )) > 0
         for: 15m
         labels:

@@ -250,6 +250,27 @@ export const healthStates = {
     meaning: 'Deleted data has been due for removal from the object store for six hours.',
     todo: 'Check [merges](../operations/runbooks/ShortLinkMergesFallBehind.md) and [garbage collection](../operations/runbooks/ShortLinkGarbageStays.md).',
   },
+  WebhookPaused: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A webhook sends nothing, because the cluster was restored or its receiver is gone.',
+    todo: 'Run `shortlink webhook resume ID`. If it must not send, as in a test copy, pause or delete it.',
+  },
+  WebhookLagging: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkWebhookLags',
+    meaning: 'A webhook has an undelivered event that is more than 15 minutes old.',
+    todo: 'Run `shortlink webhook list`, and [fix the receiver](../operations/runbooks/ShortLinkWebhookLags.md).',
+  },
+  WebhookEventSkipped: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'In the last day, a webhook has skipped an event that its receiver kept rejecting.',
+    todo: 'Make the receiver return 2xx for [events that it does not need](../webhooks.md#rejected-events).',
+  },
   NodeUnknown: {
     severity: 'unknown',
     affects: allWork,

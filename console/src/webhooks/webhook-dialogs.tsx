@@ -45,14 +45,28 @@ export function WebhookDialog({ webhook, onCreated, onClose }: WebhookProps): VN
   const [url, setUrl] = useState(webhook?.url ?? '');
   const [types, setTypes] = useState(webhook?.types ?? defaultTypes);
   const [owner, setOwner] = useState(webhook?.creatorId ?? '');
+  const [header, setHeader] = useState<string | null>('');
   const owners = useOwners();
   const toggle = (type: Api.EventType): void =>
     setTypes(types.includes(type) ? types.filter((one) => one !== type) : [...types, type]);
   const run = async (): Promise<void> => {
     // The node knows which of the default types its feature level has.
-    const body = { url, ...(types !== defaultTypes && { types }), ...(owner !== '' && { creatorId: owner }) };
+    const body = {
+      url,
+      ...(types !== defaultTypes && { types }),
+      ...(owner !== '' && { creatorId: owner }),
+      ...(header?.trim() && { authorization: header.trim() }),
+    };
     if (webhook === undefined) onCreated?.((await api.createWebhook({ body })).secret);
-    else await api.updateWebhook({ id: webhook.id, body: { ...(webhook.creatorId && { creatorId: null }), ...body } });
+    else
+      await api.updateWebhook({
+        id: webhook.id,
+        body: {
+          ...(webhook.creatorId && { creatorId: null }),
+          ...body,
+          ...(header === null && { authorization: null }),
+        },
+      });
   };
   return (
     <Dialog
@@ -75,6 +89,7 @@ export function WebhookDialog({ webhook, onCreated, onClose }: WebhookProps): VN
         value={owner}
         onChange={setOwner}
       />
+      <HeaderField isSet={webhook?.hasAuthorization === true} value={header} onChange={setHeader} />
       <fieldset class="choices event-types">
         <legend>Events</legend>
         {eventTypes.map((type) => (
@@ -85,6 +100,35 @@ export function WebhookDialog({ webhook, onCreated, onClose }: WebhookProps): VN
         ))}
       </fieldset>
     </Dialog>
+  );
+}
+
+interface HeaderProps {
+  readonly isSet: boolean;
+  /** Null removes the header, and an empty text keeps it. */
+  readonly value: string | null;
+  readonly onChange: (value: string | null) => void;
+}
+
+/** It is not a password field, because a browser would fill that with the token of this console. */
+function HeaderField({ isSet, value, onChange }: HeaderProps): VNode {
+  return (
+    <>
+      <Field
+        label="Authorization header"
+        hint={isSet ? 'Leave it empty to keep the current header.' : 'Optional. It cannot be shown again.'}
+        placeholder="Bearer TOKEN"
+        readOnly={value === null}
+        value={value ?? ''}
+        onChange={onChange}
+      />
+      {isSet && (
+        <label class="check">
+          <input type="checkbox" checked={value === null} onChange={() => onChange(value === null ? '' : null)} />
+          Remove the header
+        </label>
+      )}
+    </>
   );
 }
 

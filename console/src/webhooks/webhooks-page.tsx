@@ -17,13 +17,6 @@ import { DeleteDialog, RotateDialog, SecretDialog, WebhookDialog } from './webho
 
 const tones = { active: 'good', failing: 'bad', paused: 'warn' } as const;
 
-const pauseReasons = {
-  manual: undefined,
-  failing: 'Failed for a day',
-  gone: 'Receiver is gone',
-  restored: 'Cluster was restored',
-} as const;
-
 export function WebhooksPage(): VNode {
   const query = useQuery('webhooks', async (options) => api.listWebhooks({}, options));
   const [dialog, setDialog] = useState<VNode>();
@@ -123,10 +116,12 @@ const columns: Readonly<Record<string, (webhook: Api.Webhook) => VNode | string>
       )}
     </>
   ),
-  Status: ({ status, pauseReason }) => (
+  Status: ({ status, warning, failingLinks, skipped }) => (
     <>
       <span class={`badge ${tones[status]}`}>{capitalize(status)}</span>
-      <small>{pauseReason && pauseReasons[pauseReason]}</small>
+      {failingLinks !== undefined && <small>{plural(failingLinks, 'link')} waiting for a retry</small>}
+      {skipped && <small>{plural(skipped.count, 'event')} skipped</small>}
+      {warning && <small class="caution">{capitalize(warning)}.</small>}
     </>
   ),
   Lag: ({ lagSeconds, partial }) => (partial ? 'Unknown' : lagText(lagSeconds)),

@@ -7,6 +7,7 @@ import { exitCodes } from '@shortlink/common/cli/exit-codes.ts';
 import { ioOf } from '@shortlink/common/cli/io.ts';
 import type { Program } from '@shortlink/common/cli/program-description.ts';
 import { runProgram } from '@shortlink/common/cli/run.ts';
+import { allowSlowConnections } from '../config/connection-attempts.ts';
 import { trustExtraAuthorities } from './extra-authorities.ts';
 import { reachLoopbackDirectly } from './loopback.ts';
 import { programHeader } from './program-header.ts';
@@ -22,6 +23,7 @@ if (!('withResolvers' in Promise)) Object.assign(Promise, { withResolvers });
 if (!('groupBy' in Map)) Object.assign(Map, { groupBy });
 if (!('parse' in URL)) Object.assign(URL, { parse: parseUrl });
 reachLoopbackDirectly(process);
+allowSlowConnections();
 const argv = process.argv.slice(2);
 /**
  * The maximum time that the process waits for its remaining standard output to be read. Without a limit, unread output

@@ -2,10 +2,12 @@
 // The entry point of a bulk load's second thread.
 import { parentPort } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';
+import { allowSlowConnections } from '../config/connection-attempts.ts';
 import type { Call, Reply } from '../engine/client/calls.ts';
 import { loadFailure, newStaging } from './staging.ts';
 import type { Staging } from './staging.ts';
 
+allowSlowConnections();
 const port = defined(parentPort ?? undefined, 'port of a thread');
 const staging = newStaging();
 

@@ -21,6 +21,20 @@ test.each(['127.0.0.1', 'receiver.test', '2130706433', '0x7f.1', '127.0.0.1.', '
   },
 );
 
+test.each([
+  ['has only a forbidden address', async () => [{ address: '127.0.0.2', family: 4 }], true],
+  [
+    'also has an allowed address',
+    async () => ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 })),
+    false,
+  ],
+  ['cannot be resolved', async () => Promise.reject(new Error('EAI_AGAIN')), false],
+  ['is not resolved in time', async () => new Promise<never>(() => undefined), false],
+])('decides in advance whether a name that %s is forbidden', async (_, resolve, isForbidden) => {
+  const sender = new GuardedHttpSender({ allowedNetworks: ['127.0.0.1'], setting: '', resolve });
+  expect((await sender.whyForbidden('http://receiver.test/', 10)) !== undefined).toBe(isForbidden);
+});
+
 test('applies the address policy to addresses from the system resolver', async () => {
   const server = await startLoopback();
   const url = `http://localhost:${server.port}/`;

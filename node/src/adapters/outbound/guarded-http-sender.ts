@@ -22,6 +22,12 @@ export interface SenderOptions {
   readonly resolve?: (hostname: string) => Promise<readonly LookupAddress[]>;
 }
 
+/** An `AbortSignal` would add a third to the CPU time of a request, and a webhook sends thousands per second. */
+interface Deadline {
+  hasPassed: boolean;
+  outgoing: http.ClientRequest | undefined;
+}
+
 const idleTimeoutMs = 4000;
 /** Accepts the responses that browsers accept. Lenient parsing is safe, because no response is passed on. */
 const parsing = { maxHeaderSize: 256 * 1024, insecureHTTPParser: true };
@@ -45,18 +51,37 @@ export class GuardedHttpSender implements HttpSender {
   }
 
   async send(request: OutboundRequest): Promise<SendResult> {
-    const deadline = AbortSignal.timeout(request.timeoutMs);
+    const deadline: Deadline = { hasPassed: false, outgoing: undefined };
+    const timer = setTimeout(() => {
+      deadline.hasPassed = true;
+      deadline.outgoing?.destroy(new Error('the request has timed out'));
+    }, request.timeoutMs);
     try {
       const url = new URL(request.url);
       // Sockets do not look up a host that is already an address.
-      const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
+      const host = hostOf(url);
       if (isIP(host) !== 0 && !this.#isAllowed(host)) throw this.#forbidden(host);
       return await this.#exchange(url, request, deadline);
     } catch (error) {
-      return deadline.aborted
+      return deadline.hasPassed
         ? { kind: 'timeout', message: `no response within ${request.timeoutMs / 1000} s` }
         : failureOf(error);
+    } finally {
+      clearTimeout(timer);
     }
+  }
+
+  /** Returns why `send` would not connect to the URL's host, without connecting. A name that has no address yet is accepted. */
+  async whyForbidden(url: string, timeoutMs: number): Promise<string | undefined> {
+    const host = hostOf(new URL(url));
+    if (isIP(host) !== 0) return this.#isAllowed(host) ? undefined : this.#forbidden(host).message;
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => resolve(undefined), timeoutMs);
+      this.#lookup(host, {}, (error) => {
+        clearTimeout(timer);
+        resolve(error instanceof ForbiddenAddress ? error.message : undefined);
+      });
+    });
   }
 
   close(): void {
@@ -65,13 +90,13 @@ export class GuardedHttpSender implements HttpSender {
     this.#https.destroy();
   }
 
-  async #exchange(url: URL, request: OutboundRequest, signal: AbortSignal): Promise<SendResult> {
+  async #exchange(url: URL, request: OutboundRequest, deadline: Deadline): Promise<SendResult> {
     if (this.#isClosed) throw new Error('the process is shutting down');
     const { method, headers, body, read } = request;
     const [client, agent] = url.protocol === 'https:' ? [https, this.#https] : [http, this.#http];
     return new Promise((resolve, reject) => {
       let hasResponse = false;
-      const outgoing = client.request(url, { method, headers, agent, signal, ...parsing }, (response) => {
+      const outgoing = client.request(url, { method, headers, agent, ...parsing }, (response) => {
         hasResponse = true;
         const { statusCode: status = 0, headers: fields } = response;
         const { location, 'set-cookie': setCookies, 'content-type': type = '' } = fields;
@@ -92,11 +117,13 @@ export class GuardedHttpSender implements HttpSender {
           resolve(result);
         });
       });
+      deadline.outgoing = outgoing;
       outgoing.on('error', (error: NodeJS.ErrnoException) => {
         if (hasResponse) return;
         hasResponse = true;
         // The server may have closed an idle connection just as it was reused.
-        if (outgoing.reusedSocket && error.code === 'ECONNRESET') resolve(this.#exchange(url, request, signal));
+        if (outgoing.reusedSocket && error.code === 'ECONNRESET' && !deadline.hasPassed)
+          resolve(this.#exchange(url, request, deadline));
         else reject(error);
       });
       // An unrequested protocol upgrade closes the request with neither a response nor an error.
@@ -121,6 +148,10 @@ export class GuardedHttpSender implements HttpSender {
   #forbidden(address: string): Error {
     return new ForbiddenAddress(`${address} is not a public address; to allow it, add it to ${this.#options.setting}`);
   }
+}
+
+function hostOf({ hostname }: URL): string {
+  return hostname.replace(/^\[(.*)\]$/, '$1');
 }
 
 /** Some servers compress a body although the request forbids it. `maxBytes` applies before and after decompression. */

@@ -32,8 +32,11 @@ export interface Webhook {
   readonly creatorId?: string | undefined;
   /** The signing key, in hexadecimal. */
   readonly key: string;
+  /** The value of the Authorization header. It is as secret as the key. */
+  readonly authorization?: string | undefined;
   readonly createdAtMs: number;
   readonly createdBy: string;
+  /** Who last set the URL or the Authorization header. */
   readonly urlChangedBy?: string | undefined;
   readonly rotatedBy?: string | undefined;
   readonly paused?: PauseReason | undefined;
@@ -58,6 +61,7 @@ export const isWebhook = hasFields<Webhook>({
   types: isListOf(isOneOf(...eventTypes)),
   creatorId: isOptional(isText),
   key: isText,
+  authorization: isOptional(isText),
   createdAtMs: isCount,
   createdBy: isText,
   urlChangedBy: isOptional(isText),

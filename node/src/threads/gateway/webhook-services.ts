@@ -23,9 +23,11 @@ export function newWebhookServices(
   dependencies: ServiceDependencies & { readonly events: EventService },
   metrics: MetricsSink,
 ): WebhookServices {
+  const sender = new GuardedHttpSender({ allowedNetworks, setting: 'webhooks.allowedNetworks' });
   const tools: WebhookTools = {
     ...dependencies,
-    sender: new GuardedHttpSender({ allowedNetworks, setting: 'webhooks.allowedNetworks' }),
+    sender,
+    whyForbidden: async (url, timeoutMs) => sender.whyForbidden(url, timeoutMs),
     hmacSha256,
     eventJson,
   };

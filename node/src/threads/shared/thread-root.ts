@@ -6,6 +6,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { defined } from '@shortlink/common/assert.ts';
 import type { Logger } from 'pino';
 import { newLogger } from '../../adapters/system/logger.ts';
+import { allowSlowConnections } from '../../config/connection-attempts.ts';
 import type { Config } from '../../config/options.ts';
 import { watchEventLoop } from '../../telemetry/event-loop.ts';
 import { LocalMetrics } from '../../telemetry/local-metrics.ts';
@@ -39,6 +40,7 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
     this.data = workerData as Data;
     const { log, node } = this.data.config;
     startCollector({ thread: name, limitBytes: node.memoryBytes }, this.metrics);
+    allowSlowConnections();
     this.#name = name;
     this.#needsNoStack = needsNoStack;
     this.logger = newLogger({ ...log, node: node.name, thread: name });

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tests the webhook commands together with the webhook HTTP API.
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { CreatedWebhook } from '@shortlink/client/api.gen.ts';
 import { eventTypes, isLinkEvent } from '@shortlink/common/admin/audit-events.ts';
 import { webhookLimits } from '@shortlink/common/admin/webhooks.ts';
@@ -52,11 +55,83 @@ test('creates, tests, changes, pauses and deletes a webhook, and shows its secre
   expect((await run(`test ${id}`)).exitCode).toBe(exitCodes.notFound.code);
 });
 
-test('webhook test reports that a private address is not allowed', async () => {
-  const { run, create } = await start({ allowed: [] });
-  const receiver = await startLoopback();
-  expect((await run(`test ${(await create(receiver.origin)).id}`)).err).toContain('127.0.0.1 is not a public address');
-  expect(receiver.connections()).toBe(0);
+test.each(['127.0.0.1', 'receiver.test', '2130706433', '[::ffff:127.0.0.1]'])(
+  'a webhook cannot be saved with the host %s, unless its address is allowed',
+  async (host) => {
+    const { run, create, webhooks } = await start({ allowed: [] });
+    const receiver = await startLoopback();
+    const forbidden = `http://${host}:${receiver.port}/`;
+    const { id } = await create(url);
+    for (const line of [`create ${forbidden}`, `update ${id} --url ${forbidden}`]) {
+      const err = expect.stringContaining('is not a public address; to allow it');
+      expect(await run(line)).toMatchObject({ exitCode: exitCodes.usage.code, err });
+    }
+    expect(await webhooks.list({ deadlineMs: Infinity })).toMatchObject([{ url }]);
+    expect(await (await start()).run(`create ${forbidden}`)).toMatchObject({ exitCode: 0 });
+    expect(receiver.connections()).toBe(0);
+  },
+);
+
+function headerFile(text: string): string {
+  const folder = mkdtempDisposableSync(join(tmpdir(), 'shortlink-webhook-'));
+  onTestFinished(() => folder.remove());
+  writeFileSync(join(folder.path, 'header'), text);
+  return join(folder.path, 'header');
+}
+
+test('an Authorization header is sent only to the URL for which it was set, and is never shown', async () => {
+  const { run } = await start();
+  const receiver = await startLoopback(() => 204);
+  const outputs: string[] = [];
+  const json = async (line: string) => {
+    const result = await run(`${line} --output json`);
+    outputs.push(result.out, result.err);
+    return result;
+  };
+  const [first, second] = [headerFile('Bearer hidden-1\n'), headerFile('Bearer hidden-2')];
+  const { out } = await json(`create ${receiver.origin}/a --authorization-file ${first}`);
+  const { id, hasAuthorization } = JSON.parse(out) as CreatedWebhook;
+  expect(hasAuthorization).toBe(true);
+  const changes = [
+    `rotate ${id}`,
+    `update ${id} --url ${receiver.origin}/a --type link.created`,
+    `update ${id} --url ${receiver.origin}/b`,
+    `update ${id} --authorization-file ${headerFile('Bearer hidden-3\r\nHost: other')}`,
+    `update ${id} --authorization-file ${headerFile('hidden'.repeat(200))}`,
+    `update ${id} --authorization-file hidden-4`,
+    `update ${id} --url ${receiver.origin}/b --authorization-file ${second}`,
+    `update ${id} --url ${receiver.origin}/c --no-authorization`,
+  ];
+  const results: string[] = [];
+  for (const line of changes) {
+    const { exitCode } = await json(line);
+    await json(`test ${id}`);
+    await json('list');
+    const request = receiver.requests.at(-1);
+    results.push(`${exitCode} ${request?.path} ${request?.headers.authorization}`);
+  }
+  const unchanged = [0, 0, 2, 2, 2, 2].map((exitCode) => `${exitCode} /a Bearer hidden-1`);
+  expect(results).toEqual([...unchanged, '0 /b Bearer hidden-2', '0 /c undefined']);
+  expect(outputs.join()).not.toContain('hidden');
+});
+
+test('an Authorization header requires feature level 13, because an older node would not send it', async () => {
+  const { run, shards, create } = await start();
+  shards.level = 12;
+  const flag = `--authorization-file ${headerFile('Bearer token')}`;
+  for (const line of [`create ${url} ${flag}`, `update ${(await create(url)).id} ${flag}`])
+    expect((await run(line)).err).toContain('requires feature level 13');
+});
+
+test('the list names the remedy for a webhook that a restore paused', async () => {
+  const { run, shards, create } = await start();
+  const { id } = await create(url);
+  shards.rebuilt = { origin: 'other', count: 1 };
+  expect((await run('list')).err).toContain(
+    `webhook ${id}: it is paused, because the cluster was restored from a backup; resume it`,
+  );
+  await run(`pause ${id}`);
+  expect((await run('list')).err).toBe('');
 });
 
 test('a retried create request returns the same webhook for ten minutes if the idempotency key is the same', async () => {
@@ -66,6 +141,7 @@ test('a retried create request returns the same webhook for ten minutes if the i
   const first = await post({ url });
   expect((await post({ url })).body).toEqual(first.body);
   expect((await post({ url: `${url}other` })).status).toBe(422);
+  expect((await post({ url, authorization: 'Bearer token' })).status).toBe(422);
   shards.nowMs += 600_000;
   expect((await post({ url })).status).toBe(422);
 });
@@ -81,6 +157,7 @@ test(
       creatorId: '"'.repeat(limits.creatorIdMaxBytes),
     };
     const options = { deadlineMs: Infinity, actor: { name: 'n'.repeat(64) } };
+    await expect(webhooks.create({ ...largest, authorization: 'x'.repeat(100) }, options)).rejects.toThrow('together');
     const results = await Promise.allSettled(Array.from({ length: 21 }, async () => webhooks.create(largest, options)));
     expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { kind: 'conflict' } }]);
     for (const { id } of await webhooks.list(options)) await webhooks.test(id, options);
@@ -103,6 +180,7 @@ test.each([
   ['pause 12', '16 hexadecimal digits'],
   ['update 0123456789abcdef', 'specify --url, --type'],
   ['update 0123456789abcdef --creator-id ann --all-owners', 'not both'],
+  ['update 0123456789abcdef --authorization-file header --no-authorization', 'not both'],
   [`create ${url} --creator-id ann --type admin.request`, 'remove admin.request or the owner'],
 ])('rejects `webhook %s`', async (line, message) => {
   const { run } = await start();

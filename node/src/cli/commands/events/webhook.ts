@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Manages webhooks (`shortlink webhook …`).
+import * as files from 'node:fs';
 import type { CreatedWebhook, EventType, Webhook } from '@shortlink/client/api.gen.ts';
 import { eventTypes } from '@shortlink/common/admin/audit-events.ts';
 import { webhookLimits } from '@shortlink/common/admin/webhooks.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
+import { readSmallFile } from '@shortlink/common/config/read-small-file.ts';
+import { decodeText } from '@shortlink/common/text/decode-text.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';
@@ -29,6 +33,12 @@ const ownerFlag = {
   help: 'Only the events of this owner’s links, such as team:NAME.',
 } as const;
 
+const authorizationFlag = {
+  kind: 'string',
+  path: true,
+  help: 'A file with the Authorization header of each request, such as Bearer TOKEN.',
+} as const;
+
 const create = command({
   path: ['webhook', 'create'],
   summary: 'Create a webhook and print its secret once',
@@ -36,10 +46,12 @@ const create = command({
   flags: {
     type: { ...typeFlag, help: 'Event types to send. Defaults to all link events except link.imported.' },
     'creator-id': ownerFlag,
+    'authorization-file': authorizationFlag,
     ...clientFlags,
   },
   run: async ({ flags, args, io }) => {
-    const body = { url: args.url, types: typesOf(flags), creatorId: flags['creator-id'] };
+    const authorization = readAuthorization(flags['authorization-file']);
+    const body = { url: args.url, types: typesOf(flags), creatorId: flags['creator-id'], authorization };
     const created = await clientOf(apiOf(flags)).createWebhook({ body });
     printResult(io, flags.output, created, () => secretText(created));
   },
@@ -63,6 +75,8 @@ const list = command({
         }),
       ),
     );
+    for (const { id, warning } of result.webhooks)
+      if (warning !== undefined) io.err(`shortlink: warning: webhook ${id}: ${warning}`);
   },
 });
 
@@ -82,13 +96,15 @@ const test = command({
 
 const update = command({
   path: ['webhook', 'update'],
-  summary: 'Change the URL, event types or owner of a webhook',
+  summary: 'Change the URL, event types, owner or Authorization header of a webhook',
   args: [idArgument],
   flags: {
     url: { kind: 'string', unit: 'URL', help: 'The new receiver.' },
     type: { ...typeFlag, help: 'Event types to send instead of the current ones.' },
     'creator-id': ownerFlag,
     'all-owners': { kind: 'bool', default: false, help: 'Send the events of all owners again.' },
+    'authorization-file': authorizationFlag,
+    'no-authorization': { kind: 'bool', default: false, help: 'Remove the Authorization header.' },
     'take-over': { kind: 'bool', default: false, help: 'Become its creator, so that user list no longer warns of it.' },
     ...clientFlags,
   },
@@ -96,14 +112,20 @@ const update = command({
     const owner = flags['creator-id'];
     if (owner !== undefined && flags['all-owners'])
       throw new CliError('usage', 'specify either --creator-id or --all-owners, not both');
+    if (flags['authorization-file'] !== undefined && flags['no-authorization'])
+      throw new CliError('usage', 'specify either --authorization-file or --no-authorization, not both');
     const body = {
       url: flags.url,
       types: typesOf(flags),
       creatorId: flags['all-owners'] ? null : owner,
+      authorization: flags['no-authorization'] ? null : readAuthorization(flags['authorization-file']),
       takeOver: flags['take-over'] || undefined,
     };
     if (Object.values(body).every((value) => value === undefined))
-      throw new CliError('usage', 'specify --url, --type, --creator-id, --all-owners or --take-over');
+      throw new CliError(
+        'usage',
+        'specify --url, --type, --creator-id, --all-owners, --authorization-file, --no-authorization or --take-over',
+      );
     const webhook = await clientOf(apiOf(flags)).updateWebhook({ id: args.id.trim(), body });
     printResult(io, flags.output, webhook, () => renderPairs(pairsOf(webhook)));
   },
@@ -165,7 +187,21 @@ function typesOf({ type }: { readonly type: readonly string[] }): EventType[] | 
   return type.length === 0 ? undefined : eventTypes.filter((one) => type.includes(one));
 }
 
-function statusText({ status, pauseReason = 'manual' }: Webhook): string {
+/** @throws CliError */
+function readAuthorization(path: string | undefined): string | undefined {
+  try {
+    return path === undefined ? undefined : decodeText(readSmallFile(files, path)).trim();
+  } catch (error) {
+    // The system's message would quote the path, which may be the header itself by mistake.
+    throw new CliError(
+      'usage',
+      `cannot read --authorization-file: ${(error as NodeJS.ErrnoException).code ?? 'it is too large'}`,
+    );
+  }
+}
+
+function statusText({ status, pauseReason = 'manual', failingLinks }: Webhook): string {
+  if (status === 'failing' && failingLinks !== undefined) return `failing (${counted(failingLinks, 'link')})`;
   return pauseReason === 'manual' ? status : `${status} (${pauseReason})`;
 }
 
@@ -181,5 +217,12 @@ function secretText(webhook: CreatedWebhook): string {
 
 function pairsOf(webhook: Webhook): Record<string, string> {
   const { id, url, types, creatorId: owner } = webhook;
-  return { id, url, types: types.join(', '), ...(owner !== undefined && { owner }), status: statusText(webhook) };
+  return {
+    id,
+    url,
+    types: types.join(', '),
+    ...(owner !== undefined && { owner }),
+    ...(webhook.hasAuthorization && { authorization: 'set' }),
+    status: statusText(webhook),
+  };
 }

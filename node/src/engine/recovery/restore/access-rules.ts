@@ -172,6 +172,11 @@ function hasLostAllEvents({ restored, newer }: Versions<Webhook>): boolean {
 
 const ifRotated = newerIf<Webhook>(({ restored, newer }) => newer.key !== restored.key);
 
+/** A header is a secret of its URL. The earlier URL must not get the later header, and has lost the earlier one. */
+function remainingAuthorization({ restored, newer }: Versions<Webhook>): string | undefined {
+  return newer.url === restored.url ? newer.authorization : undefined;
+}
+
 const remainingWebhook = remaining<Webhook>({
   types: (restored, newer) => (common(restored, newer).length === 0 ? restored : common(restored, newer)),
   creatorId: either,
@@ -179,8 +184,11 @@ const remainingWebhook = remaining<Webhook>({
   key: newerValue,
   rotation: ifRotated,
   rotatedBy: ifRotated,
+  authorization: (_restored, _newer, both) => remainingAuthorization(both),
+  urlChangedBy: newerIf<Webhook>(
+    (both) => ![undefined, both.restored.authorization].includes(remainingAuthorization(both)),
+  ),
   url: 'rolledBack',
-  urlChangedBy: 'rolledBack',
   id: 'rolledBack',
   createdAtMs: 'rolledBack',
   createdBy: 'rolledBack',

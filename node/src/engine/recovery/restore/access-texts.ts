@@ -84,6 +84,8 @@ export function webhooksText(_: string, all: readonly Webhook[] = [], kept: read
     if (after === undefined) return `${before.id} is deleted`;
     return sentence(before.id, [
       after.key !== before.key && 'keeps its later secret',
+      after.authorization !== before.authorization &&
+        (after.authorization === undefined ? 'has no Authorization header' : 'keeps its later Authorization header'),
       (after.types !== before.types || after.creatorId !== before.creatorId) && 'gets fewer events',
       after.paused !== before.paused && 'is paused, because it was later paused or given another URL, owner or events',
     ]);

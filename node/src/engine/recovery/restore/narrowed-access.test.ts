@@ -69,6 +69,35 @@ it('webhooks, reports and limited links regain no access, and keep none that was
   });
 });
 
+it('a replaced or removed Authorization header is not sent again, and no header reaches another URL (M-I23)', async () => {
+  const old = await start();
+  const ids = ['kept', 'replaced', 'removed', 'moved'];
+  await putWebhooks(
+    old,
+    ids.map((id) => webhook(id, { authorization: 'Bearer earlier' })),
+  );
+  await old.backUp('first');
+  const kept = webhook('kept', { authorization: 'Bearer earlier' });
+  const replaced = webhook('replaced', { authorization: 'Bearer later', urlChangedBy: 'ann' });
+  const moved = webhook('moved', { url: 'https://b.test/', authorization: 'Bearer later', urlChangedBy: 'ann' });
+  await putWebhooks(old, [kept, replaced, webhook('removed'), moved]);
+  await old.settle();
+
+  const restored = await restore(old, old.backups, old.cluster.chunks.bucket, { backup: 'first', takeOver: true });
+  expect(await read(restored, 'webhook', 'webhooks')).toEqual([
+    kept,
+    replaced,
+    webhook('removed'),
+    webhook('moved', { paused: 'manual' }),
+  ]);
+  expect(restored.report.withdrawn?.lists.webhooks?.items).toEqual([
+    'replaced keeps its later Authorization header',
+    'removed has no Authorization header',
+    expect.stringMatching(/^moved has no Authorization header/),
+  ]);
+  expect(JSON.stringify(restored.report)).not.toContain('Bearer');
+});
+
 it('a link that returns to a banned host or owner is blocked, until that ban is lifted (M-I23)', async () => {
   const old = await start();
   const { run, links } = old;

@@ -182,17 +182,23 @@ describe('access changes', () => {
     await api.server.close();
     const tools = webhookTools(fakeDependencies(new FakeShards([])), 86_400_000);
     api = await startApi({ eventsKeepMs: 86_400_000, webhooks: new Webhooks(tools) });
-    const { id } = await send<{ id: string }>('POST', 'webhooks', { url: `${url}hidden`, types: ['link.created'] });
+    const { id } = await send<{ id: string }>('POST', 'webhooks', {
+      url: `${url}hidden`,
+      types: ['link.created'],
+      authorization: 'Bearer hidden',
+    });
     await send('POST', `webhooks/${id}:rotate`, { overlapSeconds: 60 });
     for (const paused of [true, false]) await send('PATCH', `webhooks/${id}`, { paused });
+    await send('PATCH', `webhooks/${id}`, { authorization: 'Bearer later' });
     await send('DELETE', `webhooks/${id}`);
     const receiver = 'https://example.org';
-    const state = { receiver, types: ['link.created'], paused: false };
+    const state = { receiver, types: ['link.created'], paused: false, hasAuthorization: true };
     const expected = [
       state,
       { receiver, overlapSeconds: 60 },
       { ...state, paused: true, action: 'pause' },
       { ...state, action: 'resume' },
+      { ...state, headerChanged: true },
       { receiver },
     ];
     expect(await changes()).toEqual(expected.map((details) => ({ target: `webhook:${id}`, details, outcome: 'ok' })));

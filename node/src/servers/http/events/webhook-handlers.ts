@@ -23,7 +23,11 @@ export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOper
     }),
     getWebhook: async ({ id }, { options }) => webhookJson(await webhooks.get(id, options)),
     updateWebhook: async ({ id, body }, { options, principal, describeChange }) => {
-      describeChange(webhookTarget(id), { action: actionOf(body.paused), takenOver: body.takeOver });
+      describeChange(webhookTarget(id), {
+        action: actionOf(body.paused),
+        takenOver: body.takeOver,
+        headerChanged: body.authorization === undefined ? undefined : true,
+      });
       if (body.takeOver) requireMayTakeOver(principal);
       const updated = await webhooks.update(id, body, options);
       describeChange(webhookTarget(id), webhookDetails(updated));
@@ -57,7 +61,13 @@ function receiverOf({ url }: Pick<WebhookStatus, 'url'>): EventDetails {
 
 function webhookDetails(found: WebhookStatus): EventDetails {
   const { types, creatorId, pauseReason } = found;
-  return { ...receiverOf(found), types, creatorId, paused: pauseReason !== undefined };
+  return {
+    ...receiverOf(found),
+    types,
+    creatorId,
+    paused: pauseReason !== undefined,
+    hasAuthorization: found.hasAuthorization || undefined,
+  };
 }
 
 function actionOf(isPaused: boolean | undefined): string | undefined {
@@ -66,15 +76,23 @@ function actionOf(isPaused: boolean | undefined): string | undefined {
 }
 
 export function webhookJson(found: WebhookStatus): Json<typeof webhook> {
-  const { id, url, types, pauseReason, retryAtMs, lastAttempt, createdBy, lagMs, overlapUntilMs } = found;
+  const { id, url, types, pauseReason, retryAtMs, lastAttempt, createdBy, lagMs, overlapUntilMs, skipped } = found;
   const running = retryAtMs === undefined ? 'active' : 'failing';
   return {
     id,
     url,
     types,
     creatorId: found.creatorId,
+    hasAuthorization: found.hasAuthorization || undefined,
     status: pauseReason === undefined ? running : 'paused',
     pauseReason,
+    warning: found.warning,
+    failingLinks: found.failingLinks || undefined,
+    skipped: skipped && {
+      count: skipped.count,
+      lastEventId: skipped.eventId,
+      lastSkippedAt: formatTimestamp(skipped.timeMs),
+    },
     lagSeconds: Math.ceil((lagMs ?? 0) / 1000),
     partial: lagMs === undefined || undefined,
     previousSecretExpiresAt: overlapUntilMs === undefined ? undefined : formatTimestamp(overlapUntilMs),

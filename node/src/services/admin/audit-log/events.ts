@@ -38,7 +38,7 @@ export interface EventQuery extends EventFilter {
   readonly cursor?: string | undefined;
   readonly limit: number;
   /** Skips the shards that had no unread event at its last refresh. A later page returns what they have added since. */
-  readonly newest?: NewestEvents | undefined;
+  readonly newest?: Pick<NewestEvents, 'positionIn'> | undefined;
 }
 
 export interface EventPage {

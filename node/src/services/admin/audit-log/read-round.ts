@@ -28,7 +28,7 @@ export interface RoundQuery extends EventFilter {
   readonly limit: number;
   /** The number of rows to examine in all shards together. */
   readonly scanRows: number;
-  readonly newest: NewestEvents | undefined;
+  readonly newest: Pick<NewestEvents, 'positionIn'> | undefined;
 }
 
 export interface Round {

@@ -12,28 +12,68 @@ import type { RecordStore } from '../../records/records.ts';
 import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 
+/** The first feature level that stores held lanes, skipped events and Authorization headers. */
+export const webhookLevel = 13;
+
 export interface Backoff {
   readonly version: number;
   readonly sinceMs: number;
   readonly failures: number;
   readonly retryAtMs: number;
+  /** The sum of the delays that followed rejections. Time in which nothing was sent therefore does not count. */
+  readonly rejectedMs?: number | undefined;
+}
+
+/** A lane whose undelivered messages are in the positions above `after`, up to and including `until`. */
+export interface HeldLane {
+  readonly lane: string;
+  readonly after: string;
+  readonly until: string;
+  /** No undelivered message of the lane is older. */
+  readonly timeMs: number;
+  readonly backoff?: Backoff | undefined;
+}
+
+/** The number of skipped events, and the latest one. */
+export interface Skipped {
+  readonly count: number;
+  readonly eventId: string;
+  readonly timeMs: number;
 }
 
 export interface Progress {
   readonly cursor: string;
-  /** The IDs of the delivered events in the page after `cursor`, which can only advance by whole pages. */
+  /** The IDs of the delivered or held events in the page after `cursor`, which can only advance by whole pages. */
   readonly delivered: readonly string[];
   readonly lastAttempt?: Attempt | undefined;
   readonly backoff?: Backoff | undefined;
+  readonly held?: readonly HeldLane[] | undefined;
+  readonly skipped?: Skipped | undefined;
 }
+
+const isBackoff = hasFields<Backoff>({
+  version: isCount,
+  sinceMs: isCount,
+  failures: isCount,
+  retryAtMs: isCount,
+  rejectedMs: isOptional(isCount),
+});
+
+const isHeldLane = hasFields<HeldLane>({
+  lane: isText,
+  after: isText,
+  until: isText,
+  timeMs: isCount,
+  backoff: isOptional(isBackoff),
+});
 
 const isProgress = hasFields<Progress>({
   cursor: isText,
   delivered: isListOf(isText),
   lastAttempt: isOptional(isAttempt),
-  backoff: isOptional(
-    hasFields<Backoff>({ version: isCount, sinceMs: isCount, failures: isCount, retryAtMs: isCount }),
-  ),
+  backoff: isOptional(isBackoff),
+  held: isOptional(isListOf(isHeldLane)),
+  skipped: isOptional(hasFields<Skipped>({ count: isCount, eventId: isText, timeMs: isCount })),
 });
 
 const settingsId = 'webhooks';
@@ -76,11 +116,22 @@ export function isSuccess({ status = 0 }: Attempt): boolean {
   return status >= 200 && status < 300;
 }
 
+/** Whether the receiver has found fault with the request, as opposed to being unavailable or overloaded. */
+export function isRejection({ status = 0 }: Attempt): boolean {
+  return status >= 400 && status < 500 && status !== 408 && status !== 429;
+}
+
 /** Returns the rotation if its previous key is still in use. */
 export function overlapOf({ rotation }: Webhook, nowMs: number): Rotation | undefined {
   return rotation !== undefined && nowMs < rotation.untilMs ? rotation : undefined;
 }
 
-export function backoffOf({ version }: Webhook, { backoff }: Progress): Backoff | undefined {
+export function backoffOf({ version }: Webhook, { backoff }: Pick<Progress, 'backoff'>): Backoff | undefined {
   return backoff?.version === version ? backoff : undefined;
+}
+
+/** Returns the time of the next retry, or undefined if no delivery is failing. */
+export function retryAtMsOf(webhook: Webhook, progress: Progress): number | undefined {
+  const times = [progress, ...(progress.held ?? [])].flatMap((one) => backoffOf(webhook, one)?.retryAtMs ?? []);
+  return times.length === 0 ? undefined : Math.min(...times);
 }

@@ -9,19 +9,23 @@ import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Attempt, Webhook } from '../../../core/access/stored-webhook.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
-import { checkUrl } from '../../links/fields/allowed-urls.ts';
 import { checkCreatorId } from '../../links/fields/link-fields.ts';
 import type { MutationOptions, WriteOptions } from '../../shared/dependencies.ts';
 import { clientKey } from '../../shared/idempotency-keys.ts';
 import { newId } from '../../shared/secrets.ts';
-import { attemptTimeoutMs, readBacklog, secretOf, sendMessage } from './webhook-messages.ts';
+import { checkAuthorization, checkReceiver } from './receiver-checks.ts';
+import { lagMsOf, readPage } from './webhook-backlog.ts';
+import { attemptTimeoutMs, secretOf, sendMessage, testNotice } from './webhook-messages.ts';
 import type { WebhookTools } from './webhook-messages.ts';
-import { WebhookRecords, backoffOf, isSuccess, overlapOf } from './webhook-records.ts';
+import { WebhookRecords, backoffOf, isSuccess, overlapOf, retryAtMsOf } from './webhook-records.ts';
+import type { Skipped } from './webhook-records.ts';
+import { warningOf } from './webhook-warnings.ts';
 
 interface NewWebhook {
   readonly url: string;
   readonly types?: readonly EventType[] | undefined;
   readonly creatorId?: string | undefined;
+  readonly authorization?: string | undefined;
 }
 
 interface WebhookChanges {
@@ -29,6 +33,8 @@ interface WebhookChanges {
   readonly types?: readonly EventType[] | undefined;
   /** Null selects the events of all owners. */
   readonly creatorId?: string | null | undefined;
+  /** Null removes the header. */
+  readonly authorization?: string | null | undefined;
   readonly paused?: boolean | undefined;
   /** Makes the caller its only author. */
   readonly takeOver?: true | undefined;
@@ -38,9 +44,15 @@ export interface WebhookStatus extends Pick<
   Webhook,
   'id' | 'url' | 'types' | 'creatorId' | 'createdAtMs' | 'createdBy'
 > {
-  /** The names of those who created it, chose its current URL, or received its current secret. */
+  /** The names of those who created it, chose its current URL or header, or received its current secret. */
   readonly authors: readonly string[];
+  readonly hasAuthorization: boolean;
   readonly pauseReason?: PauseReason | undefined;
+  /** What needs attention, and its remedy. */
+  readonly warning?: string | undefined;
+  /** The number of links whose events wait for a retry while those of others are sent. */
+  readonly failingLinks: number;
+  readonly skipped?: Skipped | undefined;
   /** Set while deliveries fail. */
   readonly retryAtMs?: number | undefined;
   /** Undefined if a shard is unavailable. */
@@ -79,7 +91,8 @@ export class Webhooks {
     const seed = idempotencyKey === undefined ? undefined : clientKey(idempotencyKey, createdBy);
     const created: Webhook = {
       id: newId(this.#tools, seed),
-      url: checkReceiver(request.url),
+      url: await checkReceiver(this.#tools, request.url, this.#optional(options)),
+      authorization: request.authorization,
       types: distinct(request.types ?? defaultWebhookTypes),
       creatorId: request.creatorId,
       key: toHex(this.#tools.random.bytes(keyBytes)),
@@ -91,6 +104,7 @@ export class Webhooks {
     if (!this.isEnabled)
       throw new ServiceError('preconditionFailed', 'webhooks require events; set events.keepDays on all nodes');
     this.#checkSelection(created);
+    checkAuthorization(this.#tools, created);
     // Reject a create early, so that it leaves no progress record behind.
     withWebhook(await this.#records.list(options), created);
     await this.#startProgress(created.id, { deadlineMs: options.deadlineMs, actor });
@@ -116,21 +130,33 @@ export class Webhooks {
 
   async update(
     id: string,
-    { url, types, creatorId, paused, takeOver }: WebhookChanges,
+    { url, types, creatorId, authorization, paused, takeOver }: WebhookChanges,
     options: WriteOptions,
   ): Promise<WebhookStatus> {
-    if ([url, types, creatorId, paused, takeOver].every((value) => value === undefined))
-      throw new ServiceError('invalid', 'nothing to change; specify url, types, creatorId, paused or takeOver');
+    if ([url, types, creatorId, authorization, paused, takeOver].every((value) => value === undefined))
+      throw new ServiceError(
+        'invalid',
+        'nothing to change; specify url, types, creatorId, authorization, paused or takeOver',
+      );
     const changes: Partial<Webhook> = {
-      ...(url !== undefined && { url: checkReceiver(url) }),
+      ...(url !== undefined && { url: await checkReceiver(this.#tools, url, this.#optional(options)) }),
+      ...(authorization !== undefined && { authorization: authorization ?? undefined }),
       ...(types !== undefined && { types: distinct(types) }),
       ...(creatorId !== undefined && { creatorId: creatorId ?? undefined }),
       ...(paused !== undefined && { paused: paused ? 'manual' : undefined, rebuilds: this.#records.rebuilds() }),
     };
     const webhook = await this.#replace(id, options, (old) => {
       this.#checkSelection({ ...old, ...changes });
+      checkAuthorization(this.#tools, { ...old, ...changes });
       const isRepointed = changes.url !== undefined && changes.url !== old.url;
-      const urlChangedBy = isRepointed ? options.actor?.name : old.urlChangedBy;
+      // Otherwise, any administrator could read the header by choosing their own receiver.
+      if (isRepointed && old.authorization !== undefined && authorization === undefined) {
+        const message =
+          'the Authorization header is only sent to the URL for which it was set; set it again, or remove it';
+        throw new ServiceError('invalid', message, { field: 'authorization' });
+      }
+      // At a shared service, the header selects the account that receives the events.
+      const urlChangedBy = isRepointed || typeof authorization === 'string' ? options.actor?.name : old.urlChangedBy;
       const authors = takeOver && {
         createdBy: options.actor?.name ?? '',
         urlChangedBy: undefined,
@@ -181,9 +207,8 @@ export class Webhooks {
   async test(id: string, options: WriteOptions): Promise<Attempt> {
     const tools = this.#tools;
     const webhook = find(await this.#records.list(options), id);
-    const message = { id: newId(tools), type: 'webhook.test', timeMs: tools.clock.nowMs(), data: { webhookId: id } };
     const timeoutMs = Math.min(attemptTimeoutMs, Math.floor(remainingMs(tools.clock, options) * testTimeShare));
-    const { attempt: lastTest } = await sendMessage(tools, webhook, message, timeoutMs);
+    const { attempt: lastTest } = await sendMessage(tools, webhook, testNotice(tools, webhook), timeoutMs);
     await this.#replace(id, options, (old) => ({
       ...old,
       lastTest,
@@ -217,10 +242,12 @@ export class Webhooks {
     const { id, url, types, creatorId, createdAtMs, createdBy, lastTest } = webhook;
     const record = await unlessUnavailable(this.#records.progress.get(id, { deadlineMs, consistency: 'linearizable' }));
     const progress = record?.value;
-    const backlog = progress && (await unlessUnavailable(readBacklog(this.#tools, webhook, progress, { deadlineMs })));
-    const overlapUntilMs = overlapOf(webhook, this.#tools.clock.nowMs())?.untilMs;
+    const page = progress && (await unlessUnavailable(readPage(this.#tools, webhook, progress.cursor, { deadlineMs })));
+    const nowMs = this.#tools.clock.nowMs();
+    const lagMs = progress && page && lagMsOf(progress, page, nowMs);
+    const overlapUntilMs = overlapOf(webhook, nowMs)?.untilMs;
     const pauseReason = this.#records.pauseReason(webhook);
-    const retryAtMs = progress && pauseReason === undefined ? backoffOf(webhook, progress)?.retryAtMs : undefined;
+    const retryAtMs = progress && pauseReason === undefined ? retryAtMsOf(webhook, progress) : undefined;
     const lastAttempt =
       (lastTest?.timeMs ?? 0) > (progress?.lastAttempt?.timeMs ?? 0) ? lastTest : progress?.lastAttempt;
     return {
@@ -231,11 +258,15 @@ export class Webhooks {
       createdAtMs,
       createdBy,
       authors: authorsOf(webhook),
+      hasAuthorization: webhook.authorization !== undefined,
       pauseReason,
+      warning: warningOf(webhook, { pauseReason, lagMs, progress }, nowMs)?.text,
+      failingLinks: progress?.held?.filter((lane) => backoffOf(webhook, lane) !== undefined).length ?? 0,
+      skipped: progress?.skipped,
       retryAtMs,
       lastAttempt,
       overlapUntilMs,
-      lagMs: backlog?.lagMs,
+      lagMs,
     };
   }
 
@@ -275,6 +306,7 @@ function withWebhook(webhooks: readonly Webhook[], created: Webhook): readonly W
   }
   const isSame =
     earlier.url === created.url &&
+    earlier.authorization === created.authorization &&
     earlier.creatorId === created.creatorId &&
     earlier.types.join() === created.types.join();
   if (isSame && created.createdAtMs - earlier.createdAtMs < retryWindowMs) return webhooks;
@@ -293,10 +325,4 @@ function find(webhooks: readonly Webhook[], id: string): Webhook {
 
 function distinct(types: readonly EventType[]): readonly EventType[] {
   return eventTypes.filter((type) => types.includes(type));
-}
-
-function checkReceiver(given: string): string {
-  const url = checkUrl(given, { schemes: new Set(['https', 'http']), ownHosts: new Set() });
-  if (url.length <= webhookLimits.urlMaxBytes) return url;
-  throw new ServiceError('invalid', `the URL must be at most ${webhookLimits.urlMaxBytes} bytes`, { field: 'url' });
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHmac } from 'node:crypto';
+import { GuardedHttpSender } from '../../../../adapters/outbound/guarded-http-sender.ts';
 import type { HttpSender } from '../../../../ports/http-sender.ts';
 import { eventJson } from '../../../../servers/shared/event-json.ts';
 import type { ServiceDependencies } from '../../../shared/dependencies.ts';
@@ -16,6 +17,8 @@ export function webhookTools(dependencies: ServiceDependencies, keepMs: number, 
     ...dependencies,
     events: new EventService(dependencies, keepMs),
     sender,
+    whyForbidden: async (url, timeoutMs) =>
+      sender instanceof GuardedHttpSender ? sender.whyForbidden(url, timeoutMs) : undefined,
     hmacSha256: (key, message) => createHmac('sha256', key).update(message).digest(),
     eventJson,
   };
