@@ -129,6 +129,29 @@ test('a link whose clicks are past the retention is unused only as far back as t
   expect(page).toMatchObject({ links: { length: 2 }, unusedCaveat: expect.stringContaining('has no date') });
 });
 
+test('a link whose misprint has visitors is in use, until the misprint is dismissed', async () => {
+  const { api, node, visit } = await startAttention();
+  for (const code of ['poster2026', 'leaflet', 'brochure']) await api.createLink({ body: { code, url } });
+  node.shards.nowMs += 2 * dayMs;
+  const unusedSince = '2030-03-16';
+  const unused = async () => (await api.searchLinks({ unusedSince })).links.map(({ code }) => code).toSorted();
+  await visit('poster2O26', 3);
+  await visit('leafflet', 3, 'curl/8.0');
+  expect(await unused()).toEqual(['brochure', 'leaflet']);
+  await expect(api.deleteLink({ code: 'poster2026', ifUnusedSince: unusedSince })).rejects.toThrow('a misprint');
+  await api.dismissAttention({ body: { kind: 'unknownCode', code: 'poster2O26' } });
+  expect(await unused()).toEqual(['brochure', 'leaflet', 'poster2026']);
+});
+
+test('a page with a total has the caveat of the later pages', async () => {
+  const { api, node } = await startAttention();
+  for (const code of ['a', 'b', 'c']) await api.createLink({ body: { code, url } });
+  node.shards.nowMs += 2 * dayMs;
+  await api.importLinks({ body: { links: [{ code: 'undated', url, createdAt: '2030-03-15T18:00:00Z', clicks: 7 }] } });
+  const page = await api.searchLinks({ unusedSince: '2030-03-16', sort: 'oldest', limit: 1, includeTotal: true });
+  expect(page).toMatchObject({ total: 3, complete: true, unusedCaveat: expect.stringContaining('has no date') });
+});
+
 test('no link is unused while clicks may be missing', async () => {
   const { node, unused, serviceWith } = await withClicks();
   const page = await serviceWith({ enabled: 'false' }).unusedLinks({ limit: 9 }, dayMs, { deadlineMs: Infinity });
@@ -313,7 +336,14 @@ test('a search for unused links that runs out of time returns a cursor', async (
   const { node, tools } = await withManyImported();
   const clock = { ...tools.clock, monotonicMs: vi.fn<() => number>().mockReturnValueOnce(0).mockReturnValue(800) };
   const settings = { enabled: 'true', keepDays: 0, unknownCodes: true } as const;
-  const context = { ...tools, clock, settings, search: node.search, reader: newClickReader(tools) };
+  const context = {
+    ...tools,
+    clock,
+    settings,
+    search: node.search,
+    similar: node.search,
+    reader: newClickReader(tools),
+  };
   const options = { deadlineMs: 1000 };
   const sinceMs = Date.parse(unusedSince);
   const first = await unusedLinks(context, { limit: 10 }, sinceMs, options);

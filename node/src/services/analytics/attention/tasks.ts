@@ -11,7 +11,7 @@ import { dayMs } from '../click-storage/click-series.ts';
 import type { Days } from '../click-storage/click-series.ts';
 import type { Entries, Entry, TaskContext } from './context.ts';
 import { expiryNoticeMs, linkEntries } from './link-entries.ts';
-import { requestedCodes, stillUnknown, withSuggestions } from './unknown-entries.ts';
+import { candidatesPerCode, requestedCodes, stillUnknown, withSuggestions } from './unknown-entries.ts';
 
 /** Whose links a caller looks after. */
 export interface Responsibility {
@@ -58,6 +58,25 @@ export async function unownedCodes(
   const { entries, complete } = await browsersCodes(context, days, domain, options);
   const unowned = entries.filter(({ suggestion }) => suggestion === undefined);
   return { entries: await stillUnknown(context, unowned, limit, options), complete };
+}
+
+/** Returns the codes of the links that visitors may have meant by a misprint that is still open. @throws ServiceError */
+export async function misprintedCodes(
+  context: TaskContext,
+  codes: ReadonlySet<string>,
+  days: Days,
+  options: CallOptions,
+): Promise<ReadonlySet<string>> {
+  // A code is stored from its third request, so a single one on these days is enough.
+  const requested = (await requestedCodes(context, { days, browsersOnly: true }, options))
+    .filter(({ visitors }) => visitors > 0)
+    .slice(0, suggestedCodesMax);
+  const misprints = requested.map(({ code }) => code);
+  const similar = await context.similar.similarCodes(misprints, candidatesPerCode.all, options);
+  const meant = new Map(misprints.map((code, i) => [code, similar[i]?.filter((one) => codes.has(one)) ?? []]));
+  const relevant = requested.filter(({ code }) => meant.get(code)?.length !== 0);
+  const open = await stillUnknown(context, relevant, Infinity, options);
+  return new Set(open.flatMap(({ code }) => meant.get(code) ?? []));
 }
 
 /** The task of a link without an owner belongs to everyone who can fix it. */

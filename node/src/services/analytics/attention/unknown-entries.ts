@@ -25,7 +25,7 @@ import { partsOfUnknownCodesId, unknownCodeRecords } from './storage/attention-r
 
 const codesPerBatch = 100;
 /** Few candidates are read to find a suggestion, and the others only for the entries of a response. */
-const candidatesPerCode = { suggestion: 5, all: 40 };
+export const candidatesPerCode = { suggestion: 5, all: 40 };
 
 interface CodeScope {
   readonly days: Days;

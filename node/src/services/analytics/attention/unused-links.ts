@@ -25,9 +25,10 @@ import { wasEdited, withFormerUrls } from '../click-storage/former-urls.ts';
 import type { AttributedLink } from '../click-storage/former-urls.ts';
 import { countsClicks } from '../clicks/click-policy.ts';
 import { readSeries } from '../clicks/read/read-series.ts';
-import type { AttentionContext } from './context.ts';
+import type { AttentionContext, TaskContext } from './context.ts';
 import { finalCodeOf } from './final-code.ts';
 import { utcDayOf } from './storage/attention-records.ts';
+import { misprintedCodes } from './tasks.ts';
 import { isTurnedAway, readMisses } from './turned-away.ts';
 
 export interface UnusedQuery extends SearchQuery {
@@ -47,10 +48,11 @@ export interface UnusedPage extends SearchPage {
 }
 
 /** `unknown` means that the search index may lack aliases of the link. */
-type Use = UnusedWarning | 'visited' | 'undated' | 'alias' | 'unknown';
+type Use = UnusedWarning | 'visited' | 'misprinted' | 'undated' | 'alias' | 'unknown';
 
 const useTexts: Readonly<Record<Use, string>> = {
   visited: 'it has had a visitor since that time',
+  misprinted: 'a misprint of its code has had a visitor since that time',
   scheduled: 'it or one of its aliases has not started yet',
   new: 'it or one of its aliases was created or started since that time',
   changed: 'it or one of its aliases was changed since that time',
@@ -67,7 +69,7 @@ const candidatesPerRound = 250;
 
 /** @throws ServiceError */
 export async function unusedLinks(
-  context: AttentionContext,
+  context: TaskContext,
   query: UnusedQuery,
   sinceMs: number,
   options: SearchOptions,
@@ -84,7 +86,10 @@ export async function unusedLinks(
   const whole = { ...query, cursor: undefined, limit: Infinity, maxBytes: Infinity };
   const all = await scan(context, whole, sinceMs, counting).catch(asServiceError);
   const isCounted = !(all instanceof ServiceError) && all.nextCursor === undefined;
-  return { ...page, total: isCounted ? all.links.length : undefined };
+  if (!isCounted) return { ...page, total: undefined };
+  // The total also omits links of the other pages, which needs the same explanation.
+  const { complete, unusedCaveat } = page.complete ? all : page;
+  return { ...page, complete, unusedCaveat, total: all.links.length };
 }
 
 /**
@@ -92,7 +97,7 @@ export async function unusedLinks(
  * if too many candidates are in use, or if three quarters of the time have passed.
  */
 async function scan(
-  context: AttentionContext,
+  context: TaskContext,
   { omitNew = true, limit, maxBytes = pageMaxBytes, ...query }: UnusedQuery & { readonly maxBytes?: number },
   sinceMs: number,
   options: SearchOptions,
@@ -139,7 +144,7 @@ function isWarning(use: Use): use is UnusedWarning {
 
 /** @throws ServiceError preconditionFailed unless a search for unused links would find the link */
 export async function checkUnused(
-  context: AttentionContext,
+  context: TaskContext,
   link: FoundLink,
   sinceMs: number,
   options: SearchOptions,
@@ -171,7 +176,7 @@ async function whyClicksAreMissing({
  * settles the question.
  */
 async function judge(
-  context: AttentionContext,
+  context: TaskContext,
   candidates: readonly FoundLink[],
   sinceMs: number,
   options: SearchOptions,
@@ -182,6 +187,11 @@ async function judge(
   if (!aliases.complete) return () => 'unknown';
   const all = [...targets, ...aliases.links];
   const { visited, undated, requested } = await readUse(context, all, startOfQuarter(sinceMs), options);
+  const days = { first: utcDayOf(sinceMs), end: utcDayOf(context.clock.nowMs()) + 1 };
+  const meant = await misprintedCodes(context, new Set(all.map(({ code }) => code)), days, {
+    deadlineMs: options.deadlineMs,
+  });
+  const misprinted = finalCodesOf(all.filter(({ code }) => meant.has(code)));
   const isNew = (link: Link): boolean => Math.max(originalCreationMs(link), link.validFromMs ?? 0) >= sinceMs;
   const warnings: readonly (readonly [UnusedWarning, ReadonlySet<string>])[] = [
     ['scheduled', finalCodesOf(all.filter(({ status }) => status === 'scheduled'))],
@@ -192,6 +202,7 @@ async function judge(
   return ({ code, url }, omitNew) => {
     if (isAliasUrl(url)) return 'alias';
     if (visited.has(code)) return 'visited';
+    if (misprinted.has(code)) return 'misprinted';
     const warning = warnings.find(([, some]) => some.has(code))?.[0];
     return undated.has(code) && (warning === undefined || !omitNew) ? 'undated' : warning;
   };
