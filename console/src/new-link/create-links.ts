@@ -43,7 +43,7 @@ export type Planned = Values & { readonly typedUrl: string };
 /** Returns a link for each URL, or for each channel of the one URL. */
 export function plannedLinks(values: Values): readonly Planned[] {
   const urls = splitUrls(values.url);
-  const code = urls.length > 1 ? '' : codeOf(values);
+  const code = codeOf(values);
   return (urls.length === 0 ? [''] : urls).flatMap((url) => {
     const link = { ...values, url, typedUrl: url, code };
     return values.channels.length === 0
@@ -67,6 +67,8 @@ export async function createLinks(values: Values, domain: string): Promise<Outco
     throw new InputError('url', `paste at most ${linksMax} URLs at once, or import the ${length} as a file`);
   if (length > 1 && values.channels.length > 1)
     throw new InputError('url', `enter one URL for several channels, not ${length}`);
+  if (length > 1 && codeOf(values) !== '')
+    throw new InputError('code', `a custom code belongs to one URL, not ${length}; remove the code or the other URLs`);
   const planned = plannedLinks(values);
   if (planned.length > 1 && values.externalId.trim() !== '')
     throw new InputError('externalId', `an external ID belongs to one link, not ${planned.length}`);

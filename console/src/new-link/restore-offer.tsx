@@ -49,7 +49,7 @@ export function RestoreOffer({ code, values, error, onRestored }: OfferProps): V
   };
   const needsExpiry = hasExpired(link) && values.expiresAt === '';
   const button = (
-    <Button icon="undo" onClick={needsExpiry ? () => setExpiry('') : restore}>
+    <Button icon="undo" usesFields onClick={needsExpiry ? () => setExpiry('') : restore}>
       Restore with this destination
     </Button>
   );

@@ -45,8 +45,7 @@ export function ShortUrlField({ domains, domain, onDomainChange, code, isSeveral
         autocomplete="off"
         autocapitalize="off"
         spellcheck={false}
-        disabled={isSeveral}
-        value={isSeveral ? '' : code.value}
+        value={code.value}
         onInput={(event) => code.onChange(event.currentTarget.value)}
       />
     </div>

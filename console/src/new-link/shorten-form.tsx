@@ -19,6 +19,7 @@ import { Field, FieldNote } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import type { IconName } from '../ui/icon.tsx';
 import { ErrorNotice } from '../ui/states.tsx';
+import { checkFields } from '../ui/unfinished-input.ts';
 import { WrappingInput } from '../ui/wrapping-input.tsx';
 import { CampaignPanel } from './campaign-panel.tsx';
 import { blank, codeOf, plannedLinks } from './create-links.ts';
@@ -213,7 +214,10 @@ function Toggle({ icon, label, count, isOn, onChange }: ToggleProps): VNode {
       class="button quiet"
       aria-description={count > 0 ? `${count} set` : undefined}
       aria-expanded={isOn}
-      onClick={() => onChange(!isOn)}
+      // Closing a panel discards its inputs, and with them any text that is not yet a value.
+      onClick={({ currentTarget }) => {
+        if (!isOn || checkFields(currentTarget.form?.querySelector('.shorten-panels'))) onChange(!isOn);
+      }}
     >
       <Icon name={icon} />
       {label}

@@ -4,6 +4,7 @@ import type { Api } from '@shortlink/client';
 import { defaultDomain, joinCode } from '@shortlink/client/codes.ts';
 import type { RefObject } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { isUnknownOutcome } from '../jobs/unknown-outcomes.ts';
 import { withUrl } from '../link/campaign.ts';
 import { draftFields } from '../link/draft.ts';
 import type { DraftField } from '../link/draft.ts';
@@ -64,8 +65,7 @@ export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void
     if (newLinkDraft.value === typed) {
       const url = [...new Set(remaining.map(({ typedUrl }) => typedUrl))].join('\n');
       const channels = [...new Set(remaining.flatMap((link) => link.channels))];
-      const rest = { ...typed, url, channels, code: remaining[0]?.code ? typed.code : '' };
-      newLinkDraft.set(remaining.length === 0 ? blank : rest);
+      newLinkDraft.set(remaining.length === 0 ? blank : { ...typed, url, channels });
       if (remaining.length === 0) onCleared();
     }
     for (const { url } of links) rememberCampaign(url);
@@ -76,6 +76,9 @@ export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void
     setCreated(undefined);
     const outcome = await createLinks(values, domain);
     if (outcome.links.length > 0) await finish(outcome.links, outcome.remaining);
+    // A title that is fetched later would make the next attempt another request.
+    if (isUnknownOutcome(outcome.error))
+      newLinkDraft.set({ ...newLinkDraft.value, title: newLinkDraft.value.title ?? values.title });
     if (outcome.error !== undefined) throw outcome.error;
   });
   const errors = useFieldErrors(ref, error, ['code', ...draftFields]);

@@ -40,7 +40,7 @@ export function OwnerPicker(props: OwnerPickerProps): VNode {
           This person cannot sign in, so only editors and administrators can manage their links.
         </Notice>
       )}
-      {isOther && <Field label={`${label}: creator ID`} value={value} onChange={onChange} />}
+      {isOther && <Field label={`${label}: creator ID`} required value={value} onChange={onChange} />}
     </>
   );
 }

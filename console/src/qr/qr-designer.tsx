@@ -64,11 +64,12 @@ export function QrDesigner({ links, onDownload }: DesignerProps): VNode {
             icon="download"
             label="Download PNG"
             disabled={isDisabled}
+            usesFields
             onClick={download('png')}
           >
             PNG
           </Button>
-          <Button icon="download" label="Download SVG" disabled={isDisabled} onClick={download('svg')}>
+          <Button icon="download" label="Download SVG" disabled={isDisabled} usesFields onClick={download('svg')}>
             SVG
           </Button>
           {links.length === 1 && <CopyImage url={url} design={shown} disabled={isDisabled} onResult={setError} />}
@@ -122,6 +123,7 @@ function CopyImage({ url, design, disabled, onResult }: CopyProps): VNode {
     <Button
       icon={copied === current ? 'check' : 'copy'}
       disabled={disabled}
+      usesFields
       onClick={async () => copy().then(() => onResult(undefined), onResult)}
     >
       {copied === current ? 'Copied' : 'Copy image'}
@@ -199,7 +201,7 @@ function Sharing({ isOwn, shared, reset, share }: DesignState): VNode | null {
           {shared ? 'Use shared design' : 'Reset'}
         </Button>
         {canShare() && (
-          <Button icon="team" onClick={async () => share().then(() => setError(undefined), setError)}>
+          <Button icon="team" usesFields onClick={async () => share().then(() => setError(undefined), setError)}>
             Share with {audienceOf(sharingTeam())}
           </Button>
         )}

@@ -10,13 +10,13 @@ import { DomainsPage } from '../domains/domains-page.tsx';
 import { LinksPage } from '../links/links-page.tsx';
 import { TrashPage } from '../links/trash-page.tsx';
 import { DevicesPage } from '../people/devices-page.tsx';
-import { PeoplePage } from '../people/people-page.tsx';
 import { TeamsPage } from '../teams/teams-page.tsx';
 import { onDemand } from '../ui/on-demand.tsx';
 import type { Screen } from './screens.ts';
 
 const AuditPage = onDemand(async () => (await import('../audit/audit-page.tsx')).AuditPage);
 const BansPage = onDemand(async () => (await import('../bans/bans-page.tsx')).BansPage);
+const PeoplePage = onDemand(async () => (await import('../people/people-page.tsx')).PeoplePage);
 const WebhooksPage = onDemand(async () => (await import('../webhooks/webhooks-page.tsx')).WebhooksPage);
 const ImportExportPage = onDemand(
   async () => (await import('../import-export/import-export-page.tsx')).ImportExportPage,

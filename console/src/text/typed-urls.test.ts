@@ -12,6 +12,22 @@ test.each([
   ['ftp://example.com/annual report.pdf', 'ftp://example.com/annual report.pdf'],
   ['team@example.com', 'team@example.com'],
   ['not a URL.', 'not a URL.'],
+  ['report.pdf', 'report.pdf'],
+  ['10.30', '10.30'],
+  ['J.Smith', 'J.Smith'],
+  ['Example.Com', 'https://Example.Com'],
+  ['10.0.0.1/status', 'https://10.0.0.1/status'],
+  ['https://example.com/*/a_b_', 'https://example.com/*/a_b_'],
+  ['*https://example.com/b2*', 'https://example.com/b2'],
+  ['*See https://example.com/b2* today', 'https://example.com/b2'],
+  ['_https://example.com/a_b_.', 'https://example.com/a_b'],
+  ['`https://example.com/b3`', 'https://example.com/b3'],
+  ['**a.example/b3**', 'https://a.example/b3'],
+  ['<https://example.com/b1|label>', 'https://example.com/b1'],
+  ['See <https://example.com/b1|example.com/other page>', 'https://example.com/b1'],
+  ['[example.com/other](https://wiki.example/Go_(game))', 'https://wiki.example/Go_(game)'],
+  ['Go to www.example.com/a6 today', 'https://www.example.com/a6'],
+  ['Example.com has the menu at example.com/menu.', 'https://example.com/menu'],
 ])('completes the typed text %j to %s', (typed, url) => expect(completeUrl(typed)).toBe(url));
 
 test.each([
@@ -34,6 +50,9 @@ test.each([
   ['The title of the page\nhttps://a.example/x\nEnjoy!', ['https://a.example/x']],
   ['https://a.example/x and then https://b.example/y.', ['https://a.example/x', 'https://b.example/y']],
   ['https://a.example/x\nhtp://b.example/y', ['https://a.example/x', 'htp://b.example/y']],
+  ['Hi,\nhere is the menu https://example.com/e6\nJ.Smith\nj.smith', ['https://example.com/e6']],
+  ['https://a.example/x\nreport.pdf\n10.30\nJ.Smith', ['https://a.example/x']],
+  ['Our two sites:\nexample.com\nb.example/y', ['example.com', 'b.example/y']],
 ])('splits the pasted text %j into URLs', (text, urls) => expect(splitUrls(text)).toEqual(urls));
 
 test('does not guess whether the words after a URL belong to it', () => {

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { Icon } from './icon.tsx';
 import type { IconName } from './icon.tsx';
 import { reportFailure } from './toasts.ts';
+import { checkFields } from './unfinished-input.ts';
 
 interface ButtonProps {
   readonly variant?: 'primary' | 'danger' | 'quiet' | undefined;
@@ -12,6 +13,8 @@ interface ButtonProps {
   readonly label?: string;
   readonly disabled?: boolean;
   readonly isBusy?: boolean;
+  /** The handler uses the values of the form, so it runs only if all of its fields are valid, as a submission does. */
+  readonly usesFields?: boolean;
   /** -1 for a button that arrow keys reach instead of Tab. */
   readonly tabIndex?: -1 | undefined;
   /** Without a handler, the button submits its form. It ignores clicks while a returned promise is pending. */
@@ -20,9 +23,10 @@ interface ButtonProps {
 }
 
 export function Button(props: ButtonProps): VNode {
-  const { variant, icon, label, disabled, isBusy = false, tabIndex, onClick, children } = props;
+  const { variant, icon, label, disabled, isBusy = false, usesFields = false, tabIndex, onClick, children } = props;
   const [isPending, setPending] = useState(false);
-  const click = (): void => {
+  const click = ({ currentTarget }: { readonly currentTarget: HTMLButtonElement }): void => {
+    if (usesFields && !checkFields(currentTarget.form)) return;
     const result = isPending ? undefined : onClick?.();
     if (!(result instanceof Promise)) return;
     setPending(true);

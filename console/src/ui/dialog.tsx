@@ -55,7 +55,7 @@ export function Dialog({ title, action, hasPrimaryButton, hasUnsavedChanges, onC
   };
   return (
     <dialog ref={ref} aria-label={title} onCancel={cancel}>
-      <form class="stack" onSubmit={submit}>
+      <form class="stack" noValidate={action === undefined} onSubmit={submit}>
         <h2>{title}</h2>
         {children}
         <ErrorNotice error={error} />

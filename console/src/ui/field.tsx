@@ -25,6 +25,9 @@ export interface FieldProps {
   readonly children?: ComponentChildren;
 }
 
+/** For the browser, spaces would fill a required field. */
+const notBlank = { pattern: '\\s*\\S.*' };
+
 /** A labeled input with an optional hint. */
 export function Field({ label, onChange, type, hint, error, isInvalid, children, ...attributes }: FieldProps): VNode {
   const id = useId();
@@ -39,7 +42,16 @@ export function Field({ label, onChange, type, hint, error, isInvalid, children,
     <div class="field">
       <label for={id}>{label}</label>
       {type === 'count' && <input type="number" min={1} step={1} {...control} />}
-      {type === undefined && <input type="text" dir="auto" autocomplete="off" autocapitalize="off" {...control} />}
+      {type === undefined && (
+        <input
+          type="text"
+          dir="auto"
+          autocomplete="off"
+          autocapitalize="off"
+          {...(attributes.required && notBlank)}
+          {...control}
+        />
+      )}
       {type === 'password' && <input type={type} autocomplete="current-password" {...control} />}
 
       {type === 'multiline' && <textarea rows={3} dir="auto" {...control} />}

@@ -103,6 +103,12 @@ export async function expectAccessible(page: Page, runOnly?: readonly string[]):
     .toBeLessThanOrEqual(0);
 }
 
+/** Waits for a text, and saves a screenshot to .reports/console. `capture` also checks the page, which takes much longer. */
+export async function photograph(page: Page, name: string, expectedText: string | RegExp): Promise<void> {
+  await expectText(page, expectedText);
+  await page.screenshot({ path: `.reports/console/${name}.png`, caret: 'initial' });
+}
+
 /** The themes differ only in their colours, so the other rules need to run in only one theme. */
 const colorRules = ['color-contrast', 'link-in-text-block'];
 const viewports = { phone: { width: 390, height: 844 }, desktop: { width: 1280, height: 800 } };
