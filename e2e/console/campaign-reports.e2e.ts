@@ -89,14 +89,14 @@ test('a chip opens its campaign, whose report has the chosen brand and a URL tha
   await capture(page, 'qr-domain-logo', 'Use the domain’s logo');
 });
 
-test('the dialog suggests the name of a team as the title of its report', async () => {
+test('the dialog does not suggest the name of a team as the title of its report', async () => {
   const page = await open('/');
   await site.api.setTeam({ name: 'events', body: {} });
   await site.api.createLink({ body: { url: 'https://example.com/fair', creatorId: 'team:events' } });
   await page.goto('console/#/overview?creator=team:events');
   await press(page, 'Share');
   await expectText(page, /Covers \d/);
-  expect(await field(page, 'Title').inputValue()).toBe('Team “events”');
+  expect(await field(page, 'Title').inputValue()).toBe('');
   await press(page, 'Create URL');
-  await page.getByRole('list', { name: 'Shared reports' }).getByText('Team “events”').waitFor();
+  await page.getByRole('list', { name: 'Shared reports' }).getByText('Team events').waitFor();
 });

@@ -10,6 +10,7 @@ import { errorText } from '../text/error-text.ts';
 import { FilterPicker } from '../ui/filter-picker.tsx';
 import type { Choice } from '../ui/filter-picker.tsx';
 import { campaignChoices } from './campaigns.ts';
+import { comparisonFilters } from './compared.ts';
 import { periodOf } from './periods.ts';
 
 interface CampaignPickerProps {
@@ -30,17 +31,22 @@ const allTime = new URLSearchParams({ days: 'all', tz: 'UTC' });
 const searchedLinksMax = 100;
 
 /**
- * Lists the campaigns of the screen's owner, regardless of the period. That is a large query, so it runs only while the list is open, which is
- * while `text` is defined.
+ * Lists the campaigns of the screen's owner, domain and tag, regardless of the period. That is a large query, so it runs
+ * only while the list is open, which is while `text` is defined.
  */
 export function useCampaigns(text: string | undefined): Campaigns {
   const isOpen = text !== undefined;
-  const creatorId = ownerIn(route.value.params);
+  const { params } = route.value;
+  const { tag, domain } = comparisonFilters(params);
+  const scope = { creatorId: ownerIn(params), domain };
+  const search = { ...scope, tag: tag === undefined ? [] : [tag], q: `utm_campaign ${text}`, limit: searchedLinksMax };
   const clicked = useQuery(String(isOpen), async (options) =>
-    isOpen ? api.getClicks({ ...periodOf(allTime, Date.now()), creatorId, currentLinks: true }, options) : undefined,
+    isOpen
+      ? api.getClicks({ ...periodOf(allTime, Date.now()), ...scope, tag, currentLinks: true }, options)
+      : undefined,
   );
   const found = useQuery(`${isOpen} ${text}`, async (options) =>
-    isOpen ? api.searchLinks({ q: `utm_campaign ${text}`, creatorId, limit: searchedLinksMax }, options) : undefined,
+    isOpen ? api.searchLinks(search, options) : undefined,
   );
   // Showing the faster response first would move the choices under the pointer.
   if (clicked.isLoading) return { choices: [], isLoading: true, note: 'Loading…' };

@@ -2,10 +2,12 @@
 import type { Api } from '@shortlink/client';
 import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import type { VNode } from 'preact';
+import { useCoveredLinks } from '../owners/covered-links.ts';
 import { api, hasStatus } from '../state/api.ts';
 import { route, setParam } from '../state/route.ts';
 import { saveCsvFile } from '../state/save-file.ts';
 import { ownerIn } from '../state/workspace.ts';
+import { OutsideLinksNotice } from '../teams/switch-offers.tsx';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
 import { PageHeader } from '../ui/layout.tsx';
@@ -18,7 +20,6 @@ import { ComparedSources } from './compared-sources.tsx';
 import { ComparedTable, removeSubjects } from './compared-table.tsx';
 import { comparedMax, comparisonFilters, csvCells, plottedOf, subjectKinds } from './compared.ts';
 import type { Row, Subject } from './compared.ts';
-import { useCoveredLinks } from './covered-links.ts';
 import { FilterChips } from './filter-chips.tsx';
 import { chosenIn, queryOf, utmFilters } from './filters.ts';
 import type { Chosen } from './filters.ts';
@@ -114,6 +115,7 @@ export function Comparison({
         {compared.length < comparedMax && <SubjectPicker tags={tags} chosen={chosen} />}
       </div>
       <FilterChips chosen={chosen} />
+      <OutsideLinksNotice codes={params.getAll('compare').slice(0, comparedMax)} />
       <Loaded query={query} subject="the statistics">
         {({ missing }) => (
           <div class="statistics stack" aria-busy={query.isLoading}>

@@ -5,7 +5,7 @@ import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { t } from '../text/language.ts';
 import { Icon } from '../ui/icon.tsx';
-import { filters, hrefWith } from './filters.ts';
+import { filters, hrefWith, linkSelectors } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
 
 /** A removed chip would otherwise return the keyboard to the start of the page. */
@@ -30,7 +30,10 @@ export function FilterChips({ chosen }: { readonly chosen: Chosen }): VNode | nu
       {entries.length > 1 && (
         <a
           class="text-link muted screen-only"
-          href={hrefWith(current, Object.fromEntries(entries.map(([name]) => [name, ''])))}
+          href={hrefWith(
+            current,
+            Object.fromEntries([...Object.keys(chosen), ...linkSelectors].map((name) => [name, ''])),
+          )}
         >
           {t('Clear filters')}
         </a>

@@ -4,10 +4,11 @@ import { chosenIn, filters, hrefWith } from './filters.ts';
 
 const at = (query: string) => ({ path: '/overview', params: new URLSearchParams(query) });
 
-test('a link replaces the other selectors of links, and keeps the period and the filters of visits', () => {
+test('selecting and removing a link keeps the other filters, and another selection of links replaces it', () => {
   expect(hrefWith(at('days=7&tag=a&utmSource=b&os=ios'), { link: 'c' })).toBe(
-    '#/overview?days=7&utmSource=b&os=ios&link=c',
+    '#/overview?days=7&tag=a&utmSource=b&os=ios&link=c',
   );
+  expect(hrefWith(at('tag=a&domain=b&link=c'), { link: '' })).toBe('#/overview?tag=a&domain=b');
   expect(hrefWith(at('link=c&os=ios'), { tag: 'a&b', os: '' })).toBe('#/overview?tag=a%26b');
 });
 

@@ -4,7 +4,7 @@ import { capitalize } from '../text/format.ts';
 import { t, textLanguage } from '../text/language.ts';
 import type { Text } from '../text/language.ts';
 import { linkName } from '../text/link-name.ts';
-import { primaryHostOf } from '../text/primary-hosts.ts';
+import { readableHostOf } from '../text/primary-hosts.ts';
 import { readableUrl } from '../text/readable-url.ts';
 
 interface Filter {
@@ -56,7 +56,7 @@ export const filters = {
   link: { title: 'Link', labelOf: linkName },
   tag: { title: 'Tag', labelOf: String },
   creator: { title: 'Owner', labelOf: String },
-  domain: { title: 'Domain', labelOf: primaryHostOf },
+  domain: { title: 'Domain', labelOf: readableHostOf },
   utmSource: { title: 'UTM source', labelOf: utmLabel },
   utmMedium: { title: 'UTM medium', labelOf: utmLabel },
   utmCampaign: { title: 'Campaign', labelOf: utmLabel },
@@ -76,8 +76,8 @@ export type Chosen = Readonly<Partial<Record<FilterName, string>>>;
 
 export const visitFilters = ['source', 'referrer', 'country', 'device', 'os', 'browser', 'scan'] as const;
 export const utmFilters = ['utmSource', 'utmMedium', 'utmCampaign'] as const;
-/** The API accepts either these or a link. */
-const linkSelectors: readonly FilterName[] = ['tag', 'creator', 'domain'];
+/** The API accepts either these or a link. They stay in the route while a link is selected, and apply again afterwards. */
+export const linkSelectors: readonly FilterName[] = ['tag', 'creator', 'domain'];
 /** The filters of Analytics that a comparison also has. */
 export const commonFilters: readonly FilterName[] = [...linkSelectors, ...utmFilters, ...visitFilters];
 
@@ -126,7 +126,6 @@ export function hrefWith(
   changes: Chosen,
 ): string {
   const params = new URLSearchParams(current);
-  if (changes.link) for (const name of linkSelectors) params.delete(name);
   if (linkSelectors.some((name) => changes[name])) params.delete('link');
   for (const [name, value] of Object.entries(changes))
     if (value === '') params.delete(name);

@@ -22,7 +22,7 @@ import { addDays, periodOf, portablePeriod, presetOf, presets, spanText } from '
 import { BrandSelect, LimitSelect } from './report-domain.tsx';
 import { filtersOf, loadPreview } from './report-preview.ts';
 import type { Choice } from './report-preview.ts';
-import { apiOf, isAllLinks, subjectName, suggestedTitle } from './report-subject.ts';
+import { apiOf, isAllLinks, subjectName } from './report-subject.ts';
 import type { Subject } from './report-subject.ts';
 import { zoneLabel, zoneOf } from './time-zone.ts';
 
@@ -46,7 +46,7 @@ export function NewReport({
   readonly onCreated: (report: CreatedReport) => void;
 }): VNode {
   const { params } = route.value;
-  const [typedTitle, setTypedTitle] = useState<string>();
+  const [title, setTitle] = useState('');
   const [pickedBrand, setPickedBrand] = useState<string>();
   const [days, setDays] = useState<number>(0);
   const [isFixed, setFixed] = useState(presetOf(params) !== 'all');
@@ -56,7 +56,6 @@ export function NewReport({
   const brands = [defaultDomain, ...(domain === undefined ? (choice?.domains ?? allDomains) : [domain])];
   const brandDomain = brands.find((name) => name === pickedBrand);
   const { creatorId } = choice ?? subject;
-  const title = typedTitle ?? suggestedTitle({ ...subject, creatorId });
   const { submit, isBusy, error } = useSubmit(async () => {
     const view = { ...portablePeriod(params, Date.now(), isFixed), ...filtersOf(params, subject).kept };
     const body = {
@@ -82,7 +81,7 @@ export function NewReport({
         label="Title"
         value={title}
         placeholder={isAllLinks(subject) ? 'Optional' : subjectName(subject)}
-        onChange={setTypedTitle}
+        onChange={setTitle}
       />
       {choice && subject.code === undefined && (
         <Select label="Links of" value={choice} options={owners} readOnly={owners.length === 1} onChange={setChoice} />

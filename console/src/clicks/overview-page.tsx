@@ -2,6 +2,7 @@
 import type { Api } from '@shortlink/client';
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
+import { useCoveredLinks } from '../owners/covered-links.ts';
 import { useOwnerNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { useDomains } from '../state/domains.ts';
@@ -10,7 +11,7 @@ import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
 import { ownerIn, workspaceOwner } from '../state/workspace.ts';
-import { OtherOwnersHint } from '../teams/switch-offers.tsx';
+import { OtherOwnersHint, OutsideLinksNotice } from '../teams/switch-offers.tsx';
 import { readableHostOf } from '../text/primary-hosts.ts';
 import { PageHeader } from '../ui/layout.tsx';
 import { ToolbarSelect } from '../ui/select.tsx';
@@ -20,7 +21,6 @@ import { linkBreakdown, tagBreakdown, utmBreakdowns } from './breakdowns.tsx';
 import { CampaignPicker } from './campaign-picker.tsx';
 import { comparedIn, comparedMax } from './compared.ts';
 import { Comparison } from './comparison.tsx';
-import { useCoveredLinks } from './covered-links.ts';
 import { ExportMenu } from './export-menu.tsx';
 import { chosenIn, commonFilters, hrefWith, queryOf, utmFilters } from './filters.ts';
 import type { Chosen, FilterName } from './filters.ts';
@@ -74,6 +74,7 @@ function Overview({ tags }: { readonly tags: readonly string[] }): VNode {
           These figures include invented clicks on the links tagged <a href={`#/?tag=${sampleTag}`}>{sampleTag}</a>.
         </Notice>
       )}
+      {link !== undefined && <OutsideLinksNotice codes={[link]} />}
       {query.data?.period.clicks === 0 && <OtherOwnersHint />}
       <Statistics
         query={query}

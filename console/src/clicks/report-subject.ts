@@ -28,17 +28,12 @@ export function domainLabel(name: string): string {
   return name === defaultDomain ? 'Default domain' : readableHostOf(name);
 }
 
-/** Readers do not learn the owner of a report, so only its title can name a team. */
-export function suggestedTitle(subject: Subject): string {
-  const team = isAllLinks(subject) ? teamNameOf(subject.creatorId) : undefined;
-  return team === undefined ? '' : `Team “${team}”`;
-}
-
-/** The heading of a report. */
+/** The heading of a report. Without a title, it names the brand or the domain, because the owner is private. */
 export function reportTitle(report: Api.SharedStats): string {
   if (report.title !== undefined) return report.title;
   if (!isAllLinks(report)) return subjectName(report);
-  const { organization } = report;
+  const { domain = defaultDomain } = report;
+  const organization = report.organization ?? (domain === defaultDomain ? undefined : readableHostOf(domain));
   return organization === undefined ? t('Link statistics') : t('Link statistics for {organization}', { organization });
 }
 
@@ -47,7 +42,7 @@ export async function allReports(
   subject: Subject & { readonly includeTokens?: true },
   options: { signal: AbortSignal },
 ): Promise<readonly Api.SharedReport[]> {
-  const reports = await allSharedReports(api, subject, options);
+  const reports = await allSharedReports(api, { ...subject, owner: subject.creatorId }, options);
   return reports.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt));
 }
 

@@ -4,6 +4,7 @@ import type { Api } from '@shortlink/client';
 import { reportUrl, spannedDomains } from '@shortlink/client/shared-reports.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { useCoveredLinks } from '../owners/covered-links.ts';
 import { OwnerName } from '../owners/owner-name.tsx';
 import { api } from '../state/api.ts';
 import { useDomains } from '../state/domains.ts';
@@ -109,8 +110,10 @@ function Report({
   const [isEditing, setEditing] = useState(false);
   const hasChoice = useDomains().length > 1 || (domain ?? spanned) !== undefined;
   const name = title ?? subjectName(report);
+  const links = useCoveredLinks(creatorId);
   const { submit, isBusy, error } = useSubmit(async () => {
-    if (!confirm(`Revoke this URL of ${name}? It stops working at once. This cannot be undone.`)) return;
+    if (!confirm(`Revoke this URL of ${name}, a report on ${links}? It stops working at once. This cannot be undone.`))
+      return;
     await apiOf(creatorId).revokeSharedReport({ id });
     onRevoked(id);
   });

@@ -9,11 +9,13 @@ import { AddressWarning } from '../addresses/address-warning.tsx';
 import { asciiHost, shownHost } from '../addresses/short-url.ts';
 import { UnknownCodesLink, UnknownCodesPage, useUnknownCodes } from '../attention/unknown-codes-page.tsx';
 import { KubernetesBadge } from '../link/managed.tsx';
+import { useCoveredLinks } from '../owners/covered-links.ts';
 import { api } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { canAdminister } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
+import { workspaceOwner } from '../state/workspace.ts';
 import { plural } from '../text/format.ts';
 import { readableUrl } from '../text/readable-url.ts';
 import { Button } from '../ui/button.tsx';
@@ -33,7 +35,8 @@ const SiteDialog = onDemand(async () => (await import('../domain-site/site-dialo
 
 /** Counts the links of the list that the count leads to. Returns undefined if search is unavailable. */
 async function countLinks(domain: string, options: { signal: AbortSignal }): Promise<number | undefined> {
-  const page = await api.searchLinks({ domain, includeTotal: true, limit: 1 }, options).catch(() => undefined);
+  const query = { domain, creatorId: workspaceOwner(), includeTotal: true, limit: 1 };
+  const page = await api.searchLinks(query, options).catch(() => undefined);
   return page?.complete ? page.total : undefined;
 }
 
@@ -45,6 +48,7 @@ export function DomainsPage(): VNode {
 
 function DomainList(): VNode {
   const unknownCodes = useUnknownCodes();
+  const links = useCoveredLinks(workspaceOwner());
   const query = useQuery('domains', async (options) => api.listDomains({}, options));
   const [dialog, setDialog] = useState<VNode>();
   const [filter, setFilter] = useState('');
@@ -61,7 +65,10 @@ function DomainList(): VNode {
   };
   return (
     <>
-      <PageHeader title="Domains" subtitle="Serve short links under your own names. Each domain has its own codes.">
+      <PageHeader
+        title="Domains"
+        subtitle={`Serve short links under your own names. Each domain has its own codes. The counts cover ${links}.`}
+      >
         {canAdminister() && (
           <Button variant="primary" icon="plus" onClick={add}>
             New domain
@@ -163,7 +170,7 @@ function LinkCount({ name }: { readonly name: string }): VNode {
   const { data } = useQuery(name, async (options) => countLinks(name, options));
   if (data === undefined) return <span class="muted">–</span>;
   return (
-    <a class="text-link" href={`#/?domain=${name}&creator=`}>
+    <a class="text-link" href={`#/?domain=${name}`}>
       {plural(data, 'link')}
     </a>
   );

@@ -2,8 +2,10 @@
 import type { ExportFormat } from '@shortlink/importer/export-links.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { useCoveredLinks } from '../owners/covered-links.ts';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
+import { workspaceOwner } from '../state/workspace.ts';
 import { formatBytes } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
@@ -76,8 +78,11 @@ function Steps({ current }: { readonly current: number }): VNode {
 }
 
 function ExportCard(): VNode {
-  const [status, setStatus] = useState('CSV opens in a spreadsheet. To export only some links, filter the link list.');
-  const download = async (format: ExportFormat): Promise<void> => setStatus(await downloadLinks(format, {}, setStatus));
+  const creatorId = workspaceOwner();
+  const links = useCoveredLinks(creatorId);
+  const [status, setStatus] = useState<string>();
+  const download = async (format: ExportFormat): Promise<void> =>
+    setStatus(await downloadLinks(format, { creatorId }, setStatus));
   return (
     <Card title="Export">
       <div class="badges">
@@ -95,7 +100,7 @@ function ExportCard(): VNode {
         </Menu>
       </div>
       <p class="muted" role="status">
-        {status}
+        {status ?? `Exports ${links}. CSV opens in a spreadsheet. To export only some links, filter the link list.`}
       </p>
     </Card>
   );

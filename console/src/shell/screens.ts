@@ -47,6 +47,11 @@ export function screensIn(place: Screen['place'], user: Api.Session): readonly S
   return screens.filter((screen) => screen.place === place && screen.isAllowed(user));
 }
 
+/** Whether a screen is independent of the workspace, which it then says. */
+export function coversAllTeams({ place }: Screen): boolean {
+  return place === 'administration' || place === 'system';
+}
+
 /** Returns the code if the path is that of a link's page. */
 export function linkCodeAt(path: string): string | undefined {
   return /^\/links\/(.+)$/.exec(path)?.[1];

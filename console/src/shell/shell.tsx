@@ -19,7 +19,7 @@ import { AccessNotice } from './access-notice.tsx';
 import { AccountMenu } from './account-menu.tsx';
 import { Navigation, SystemTabs } from './navigation.tsx';
 import { pages } from './pages.ts';
-import { linkCodeAt, screenAt } from './screens.ts';
+import { coversAllTeams, linkCodeAt, screenAt } from './screens.ts';
 
 export function Shell({ user }: { readonly user: Api.Session }): VNode {
   const { path } = useStore(route);
@@ -57,10 +57,13 @@ export function Shell({ user }: { readonly user: Api.Session }): VNode {
         <div key={`${user.creatorId} ${owner}`} class="page stack">
           <RenewalNotice />
           {current?.place === 'system' && <SystemTabs user={user} current={current} />}
+          {owner !== undefined && current && coversAllTeams(current) && <small>This screen covers all teams.</small>}
           {code === undefined ? <Page user={user} /> : <LinkPage key={code} code={code} />}
         </div>
-        <JobPanel />
-        <Toaster />
+        <div class="notifications">
+          <JobPanel />
+          <Toaster />
+        </div>
       </main>
     </div>
   );

@@ -9,10 +9,11 @@ import { route } from '../state/route.ts';
 import { team } from '../state/team.ts';
 import { useQuery } from '../state/use-query.ts';
 import { canReadAll, workspaceOwner } from '../state/workspace.ts';
+import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { findOwner } from './find-owner.ts';
-import { loadOwnOwners, switchTo, useOwnOwners, useWorkspaces } from './own-owners.ts';
+import { lastVersion, loadOwnOwners, switchTo, useOwnOwners, useWorkspaces } from './own-owners.ts';
 import type { OwnOwner } from './own-owners.ts';
 
 const offeredOwnersMax = 3;
@@ -87,6 +88,22 @@ async function findOtherOwner(code: string, options: { signal: AbortSignal }): P
 
 function currentView(): string {
   return `You are viewing only ${team.value === undefined ? 'your personal links' : `the links of ${team.value}`}.`;
+}
+
+/** A bookmark, or the browser's Back button, can name links that do not belong to the workspace. */
+export function OutsideLinksNotice({ codes }: { readonly codes: readonly string[] }): VNode | null {
+  const owner = workspaceOwner();
+  const { data, isLoading } = useQuery(codes.join(' '), async (options) =>
+    owner === undefined ? [] : Promise.all(codes.map(async (code) => lastVersion(code, options))),
+  );
+  const outside = data?.find((link) => link !== undefined && link.creatorId !== owner);
+  if (isLoading || outside === undefined) return null;
+  return (
+    <Notice tone="warn">
+      These figures include {linkName(outside.code)}, which belongs to <OwnerName id={outside.creatorId} /> and not to
+      the selected workspace.
+    </Notice>
+  );
 }
 
 /** Accompanies an empty list, which may have entries for another owner. */

@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import { Icon } from '../ui/icon.tsx';
 import type { IconName } from '../ui/icon.tsx';
 import { Menu } from '../ui/menu.tsx';
-import { switchTo, useWorkspaces } from './own-owners.ts';
+import { startIn, useWorkspaces } from './own-owners.ts';
 import type { OwnOwner } from './own-owners.ts';
 
 function iconOf({ team, creatorId }: OwnOwner): IconName {
@@ -20,7 +20,7 @@ export function TeamSwitcher({ owner: selectedId }: { readonly owner: string | u
     label: owner.label,
     icon: iconOf(owner),
     isChecked: owner === selected,
-    onSelect: async () => switchTo(owner),
+    onSelect: async () => (owner === selected ? undefined : startIn(owner)),
   }));
   return (
     <div class="team-switcher">

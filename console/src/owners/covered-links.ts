@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
-import { useOwnerNames } from '../owners/owner-names.ts';
 import { session } from '../state/session.ts';
+import { useOwnerNames } from './owner-names.ts';
 
-/** Names the links that statistics cover, as in "the matching links of Team sales". Undefined stands for all owners. */
+/** Names the links that a screen covers, as in "the matching links of Team sales". Undefined stands for all owners. */
 export function useCoveredLinks(owner: string | undefined, isFiltered = false): string {
   const nameOf = useOwnerNames();
   const links = isFiltered ? 'matching links' : 'links';
