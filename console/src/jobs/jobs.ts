@@ -11,6 +11,8 @@ export interface Job {
   /** From 0 to 1 while the job runs. A finished job stays until it is dismissed. */
   readonly progress?: number | undefined;
   readonly isError?: boolean;
+  /** Set while the job changes links that a list may have selected. */
+  readonly changesLinks?: boolean;
   readonly actions: readonly (readonly [label: string, run: () => unknown])[];
   /** The screen that shows this job itself. */
   readonly path?: string;

@@ -73,3 +73,13 @@ test('phases run in order and are undone in reverse, and Undo names every link t
   await runSteps('Deleted', [impossible('a')]);
   expect(vi.mocked(showToast).mock.lastCall?.[0]).toMatchObject({ text: 'Deleted a', undo: undefined });
 });
+
+test('the outcome names the action that failed, and has one full stop after each sentence', async () => {
+  await runSteps('Deleted', [
+    { code: 'a', run: async (warn) => void warn?.('an alias remains') },
+    { code: 'b', run: async () => Promise.reject(new Error('it is blocked')) },
+  ]);
+  expect(vi.mocked(setJob).mock.lastCall?.[1]?.text).toBe(
+    'Deleted a. Could not delete b: It is blocked. Warning: an alias remains',
+  );
+});

@@ -6,6 +6,7 @@ import { isItemRejected } from '@shortlink/client/each-item.ts';
 import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import { hasStatus } from '../state/api.ts';
 import { nodeSettings } from '../state/node-settings.ts';
+import { forgetUnconfirmed } from '../state/repeatable.ts';
 import { saveFile } from '../state/save-file.ts';
 import { detectSignOut } from '../state/session.ts';
 import { team } from '../state/team.ts';
@@ -36,7 +37,7 @@ export interface StepOptions {
   readonly undoVerb?: string;
   /** Reverts a change that accompanied the steps. */
   readonly onUndo?: () => Promise<void>;
-  /** An Undo cannot be started again from the list, so after an unknown outcome it offers to try again. */
+  /** An Undo cannot be started again from the list, so after a failure it offers to try again. */
   readonly isUndo?: boolean;
 }
 
@@ -55,6 +56,8 @@ const toastMaxSteps = 20;
 const listedProblemsMax = 100;
 /** After this many failures in a row, the cause is unlikely to be the links. */
 const failuresInRowMax = 50;
+/** Completes "Could not …" for the actions that do more than change a link. */
+const failedVerbs: Readonly<Record<string, string>> = { Deleted: 'delete', Transferred: 'transfer' };
 
 /** Undo restores versions from history, so it is offered only if the cluster records history. */
 export function undoAction(
@@ -74,13 +77,14 @@ export async function runSteps(
   steps: readonly Step[],
   { suffix = '', undoVerb, onUndo, isUndo = false }: StepOptions = {},
 ): Promise<void> {
+  forgetUnconfirmed();
   const id = Symbol(verb);
   const isJob = steps.length > toastMaxSteps;
   const stop = new AbortController();
   const { done, failures, unknown, warnings, reverts } = await runAll(steps, stop, (outcome) => {
     const text = `${verb} ${formatNumber(outcome.done.length)} of ${plural(steps.length, 'link')}`;
     const progress = (outcome.done.length + outcome.failures.length + outcome.unknown.length) / steps.length;
-    if (isJob) setJob(id, { text, progress, actions: [['Stop', () => stop.abort()]] });
+    if (isJob) setJob(id, { text, progress, changesLinks: true, actions: [['Stop', () => stop.abort()]] });
   });
   const remaining = steps.length - done.length - failures.length - unknown.length;
   const [code, reason] = failures[0] ?? [];
@@ -91,11 +95,12 @@ export async function runSteps(
       `${unknown.length > 1 ? `${unknown.length} links, including ${linkName(unknown[0][0])},` : linkName(unknown[0][0])} may have changed, but the server did not confirm it`,
     remaining > 0 && `Stopped with ${plural(remaining, 'link')} left`,
     code &&
-      `Could not change ${failures.length > 1 ? `${failures.length} links, including ` : ''}${linkName(code)}: ${reason}`,
+      `Could not ${failedVerbs[verb] ?? 'change'} ${failures.length > 1 ? `${failures.length} links, including ` : ''}${linkName(code)}: ${reason}`,
     warnings[0] && `${warnings.length > 1 ? `${warnings.length} warnings, including` : 'Warning'}: ${warnings[0][1]}`,
   ]
-    .filter(Boolean)
-    .join('. ');
+    .filter((sentence) => typeof sentence === 'string')
+    .map((sentence, i, all) => (i < all.length - 1 ? sentence.replace(/\.?$/, '.') : sentence))
+    .join(' ');
   const undo = undoAction(reverts, undoVerb, onUndo);
   const isError = done.length < steps.length;
   const actions: Job['actions'][number][] = [];
@@ -104,11 +109,9 @@ export async function runSteps(
     await run();
   };
   if (undo) actions.push(['Undo', replacingJob(undo)]);
-  if (isUndo && unknown.length > 0) {
-    const finished = new Set(done);
-    const rest = steps.filter((step) => !finished.has(step.code));
-    actions.push(['Try again', replacingJob(async () => runSteps(verb, rest, { isUndo }))]);
-  }
+  const finished = new Set(done);
+  const rest = isUndo ? steps.filter((step) => !finished.has(step.code) && step.isImpossible !== true) : [];
+  if (rest.length > 0) actions.push(['Try again', replacingJob(async () => runSteps(verb, rest, { isUndo }))]);
   const problems = [...failures, ...unknown, ...warnings];
   const saveProblems = (): void =>
     saveFile(
@@ -119,7 +122,8 @@ export async function runSteps(
   const listed = problems.length > 1 ? problems.slice(0, listedProblemsMax) : [];
   if (listed.length > 0) actions.push(['Download failures', saveProblems]);
   const details = listed.map(([one, problem]) => `${linkName(one)}: ${problem}`);
-  if (isJob || warnings.length + unknown.length + listed.length > 0) setJob(id, { text, details, isError, actions });
+  if (isJob || warnings.length + unknown.length + listed.length + rest.length > 0)
+    setJob(id, { text, details, isError, actions });
   else showToast({ text, isError, undo });
   refreshQueries();
 }

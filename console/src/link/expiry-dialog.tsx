@@ -10,20 +10,18 @@ import { hasExpired, setExpiry } from './link-actions.ts';
 
 interface ExpiryProps {
   readonly links: readonly Api.Link[];
-  readonly onStart?: () => void;
   readonly onClose: () => void;
   readonly children?: ComponentChildren;
 }
 
 /** Sets or removes the expiry of one link or several, which revives those that have expired. */
-export function ExpiryDialog({ links, onStart, onClose, children }: ExpiryProps): VNode {
+export function ExpiryDialog({ links, onClose, children }: ExpiryProps): VNode {
   const only = links.length === 1 ? links[0] : undefined;
   const expired = links.filter(hasExpired).length;
   const [expiry, setText] = useState(() => (expired === 0 && toLocalInput(only?.expiresAt)) || suggestedExpiry());
   const run = async (): Promise<void> => {
     const expiresAt = fromLocalInput(expiry);
     if (hasExpired({ expiresAt })) throw new Error('the new expiry must be in the future');
-    onStart?.();
     void setExpiry(links, expiresAt);
   };
   return (

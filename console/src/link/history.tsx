@@ -2,14 +2,12 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { ActorName } from '../owners/owner-name.tsx';
-import { useOwnerNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
-import { fieldLabels } from '../text/field-labels.ts';
 import { capitalize } from '../text/format.ts';
 import { Loaded } from '../ui/states.tsx';
 import { Time } from '../ui/time.tsx';
-import { displayValue, draftFields, draftOf } from './draft.ts';
+import { Difference } from './difference.tsx';
 import { RestoreVersion } from './restore-version.tsx';
 
 /** Lists who changed what and when, newest first. */
@@ -59,35 +57,4 @@ function titleOf(action: string, changed: readonly string[], { blocked }: Api.Li
   if (changed.includes('blocked')) return blocked ? 'Blocked' : 'Unblocked';
   if (changed.includes('clicksReset')) return 'Clicks reset';
   return changed.includes('creatorId') ? 'Transferred' : 'Updated';
-}
-
-function valuesOf(link: Partial<Api.Link>): ReadonlyMap<string, string> {
-  const draft = draftOf(link);
-  const values = new Map<string, string>(
-    draftFields.map((field) => [fieldLabels[field], displayValue(field, draft[field])]),
-  );
-  return values.set('Status', link.blocked ? 'Blocked' : link.disabled ? 'Disabled' : 'Active');
-}
-
-function Difference({ before, after }: { readonly before: Partial<Api.Link>; readonly after: Api.Link }): VNode {
-  const nameOf = useOwnerNames();
-  const old = new Map(valuesOf(before));
-  const changed = [...valuesOf(after)].filter(([label, value]) => value !== old.get(label));
-  if (before.creatorId !== undefined && before.creatorId !== after.creatorId) {
-    old.set('Owner', nameOf(before.creatorId));
-    changed.push(['Owner', nameOf(after.creatorId)]);
-  }
-  return (
-    <dl class="difference">
-      {changed.map(([label, value]) => (
-        <div key={label}>
-          <dt>{label}</dt>
-          <dd>
-            {old.get(label) && <del dir="auto">{old.get(label)}</del>}
-            {value && <ins dir="auto">{value}</ins>}
-          </dd>
-        </div>
-      ))}
-    </dl>
-  );
 }

@@ -10,6 +10,7 @@ const restored = vi.hoisted(() => ({ code: 'menu', revision: 2, expiresAt: null 
 
 // These modules need a page.
 vi.mock('../jobs/run-steps.ts', () => ({ runSteps: vi.fn<typeof runSteps>(), undoAction: undefined }));
+vi.mock('../jobs/later-changes.ts', () => ({ ifUnchanged: undefined }));
 vi.mock('../state/api.ts', () => ({
   api: {
     restoreLink: async () => restored,

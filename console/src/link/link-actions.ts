@@ -3,6 +3,7 @@
 import type { Api } from '@shortlink/client';
 import { isAliasUrl } from '@shortlink/client/link-aliases.gen.ts';
 import { addAlias } from '@shortlink/client/link-aliases.ts';
+import { ifUnchanged } from '../jobs/later-changes.ts';
 import { runSteps, undoAction } from '../jobs/run-steps.ts';
 import type { Step, StepOptions } from '../jobs/run-steps.ts';
 import { appliedUpdate, nextVersion } from '../jobs/unknown-outcomes.ts';
@@ -43,10 +44,9 @@ export async function deleteLinks(links: readonly ShownLink[]): Promise<void> {
       phase: -restorePhase(link),
       run: async (warn) => {
         await warningApi(warn).deleteLink(asShown(link));
-        return undoStep(link, { ifRevision: 0 });
+        return revertStep(link);
       },
-      findRevert: async () =>
-        (await nextVersion(link))?.action === 'deleted' ? undoStep(link, { ifRevision: 0 }) : undefined,
+      findRevert: async () => ((await nextVersion(link))?.action === 'deleted' ? revertStep(link) : undefined),
     })),
   );
 }
@@ -187,33 +187,33 @@ async function withNewExpiry({ code, revision }: Api.Link, expiresAt: string | n
   });
 }
 
-function deleteStep({ code, revision }: Api.Link): Step {
-  return { code, run: async () => api.deleteLink({ code, ifRevision: revision }).then(() => undefined) };
-}
-
-function revertStep(before: Api.Link, after: Api.Link): Step {
-  return undoStep(before, { revision: before.revision, ifRevision: after.revision });
+function deleteStep(link: Api.Link): Step {
+  const { code } = link;
+  return { code, run: async () => ifUnchanged(link, async (ifRevision) => api.deleteLink({ code, ifRevision })) };
 }
 
 /** A restore would revive an expired link, so its tags and status are reverted by an update. */
 function revertExpiredStep({ code, tags = [], disabled }: Api.Link, after: Api.Link): Step {
-  const run = async (): Promise<undefined> => {
-    await api.updateLink({ code, ifRevision: after.revision, body: { tags, disabled } });
-  };
-  return { code, run };
+  const update = async (ifRevision: number): Promise<unknown> =>
+    api.updateLink({ code, ifRevision, body: { tags, disabled } });
+  return { code, run: async () => ifUnchanged(after, update) };
 }
 
 function impossibleStep(code: string, reason: string): Step {
   return { code, isImpossible: true, run: async () => Promise.reject(new Error(reason)) };
 }
 
-/** A restore drops an expiry that has passed, so Undo would publish a link that should have stopped. */
-function undoStep(before: Api.Link, revisions: { readonly revision?: number; readonly ifRevision: number }): Step {
-  const { code } = before;
+/**
+ * `after` is undefined if the link was deleted. A restore drops an expiry that has passed, so Undo would publish a link
+ * that should have stopped.
+ */
+function revertStep(before: Api.Link, after?: Api.Link): Step {
+  const { code, revision } = before;
   const run = async (): Promise<undefined> => {
     if (hasExpired(before))
       throw new Error('its expiry has passed, and cannot be restored; open the link to set a new one');
-    await api.restoreLink({ body: { code, ...revisions } });
+    if (after === undefined) await api.restoreLink({ body: { code, ifRevision: 0 } });
+    else await ifUnchanged(after, async (ifRevision) => api.restoreLink({ body: { code, revision, ifRevision } }));
   };
   return { code, isImpossible: hasExpired(before), run };
 }

@@ -53,6 +53,22 @@ export async function latestLink(code: string): Promise<Api.Link> {
   });
 }
 
+/** Returns the status that a search reports for a link that is not deleted. The response to a write lacks it. */
+export function statusOf({
+  blocked,
+  disabled,
+  expiresAt,
+  validFrom,
+  maxVisits,
+  usedVisits = 0,
+}: Api.Link): Api.LinkStatus {
+  if (expiresAt !== null && Date.parse(expiresAt) <= Date.now()) return 'expired';
+  if (blocked) return 'blocked';
+  if (disabled) return 'disabled';
+  if (usedVisits >= (maxVisits ?? Infinity)) return 'usedUp';
+  return validFrom !== undefined && Date.parse(validFrom) > Date.now() ? 'scheduled' : 'active';
+}
+
 function ignoreMissing(error: unknown): undefined {
   if (hasStatus(error, 404) || hasStatus(error, 410)) return undefined;
   throw error;

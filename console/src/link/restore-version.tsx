@@ -6,6 +6,7 @@ import { formatTime, fromLocalInput, toLocalInput } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Notice } from '../ui/states.tsx';
+import { changedValues, Difference } from './difference.tsx';
 import { draftOf, removedProtections } from './draft.ts';
 import { LinkExpiryField } from './expiry-field.tsx';
 import { hasExpired, restoreVersion } from './link-actions.ts';
@@ -18,15 +19,18 @@ interface RestoreProps {
   readonly hasOtherPassword: boolean;
 }
 
-/** Restores an earlier version. It first asks if that would weaken a restriction, or if the version has expired. */
+/** Restores an earlier version. It first asks if that would change several fields or weaken a restriction, or if the version has expired. */
 export function RestoreVersion({ link, version, revision, hasOtherPassword }: RestoreProps): VNode {
   // Undefined while the dialog is closed.
   const [expiry, setExpiry] = useState<string>();
   const lapsed = hasExpired(version) ? version.expiresAt : null;
-  const removed = removedProtections(draftOf(link), {
-    ...draftOf(version),
-    ...(lapsed && { expiresAt: expiry ?? '' }),
-  });
+  // A restore keeps the owner.
+  const restored = {
+    ...version,
+    creatorId: link.creatorId,
+    ...(lapsed && { expiresAt: fromLocalInput(expiry ?? '') }),
+  };
+  const removed = removedProtections(draftOf(link), draftOf(restored));
   const warnings = [
     removed !== '' && `Restoring removes ${removed}.`,
     link.disabled && !version.disabled && 'Restoring enables the link.',
@@ -44,7 +48,7 @@ export function RestoreVersion({ link, version, revision, hasOtherPassword }: Re
       <Button
         icon="undo"
         label={`Restore revision ${revision}`}
-        onClick={lapsed || warnings.length > 0 ? ask : restore}
+        onClick={lapsed || warnings.length > 0 || changedValues(link, restored).length > 1 ? ask : restore}
       >
         Restore
       </Button>
@@ -54,6 +58,7 @@ export function RestoreVersion({ link, version, revision, hasOtherPassword }: Re
           action={{ label: 'Restore version', run: restore }}
           onClose={() => setExpiry(undefined)}
         >
+          <Difference before={link} after={restored} />
           {lapsed && (
             <>
               <p class="muted">Its expiry, {formatTime(lapsed)}, has passed.</p>

@@ -4,6 +4,7 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { comparedMax } from '../clicks/compared.ts';
+import { jobs } from '../jobs/jobs.ts';
 import { LinkExamples } from '../jobs/preview.tsx';
 import { parseTags } from '../link/draft.ts';
 import { isEditable } from '../link/editable.ts';
@@ -13,6 +14,7 @@ import { TagsField } from '../link/tags-field.tsx';
 import { TransferDialog } from '../owners/transfer-dialog.tsx';
 import { QrSelectionDialog } from '../qr/qr-dialog.tsx';
 import { canAdminister } from '../state/session.ts';
+import { useStore } from '../state/store.ts';
 import { plural } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
@@ -33,20 +35,19 @@ const effects = {
 };
 
 export function BulkActions({ selection }: { readonly selection: Selection }): VNode {
-  const { links, page, clear } = selection;
+  const { links, isOnPage, clear } = selection;
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
   const editable = links.filter(isEditable);
   /** Asks first before unblocking, deleting several links, or acting on hidden or only some rows. */
   const button = (verb: keyof typeof icons, some: Links, act: (links: Links) => Promise<void>): VNode | false => {
     const run = async (): Promise<void> => {
-      clear();
+      // A deleted link leaves the list, and the response to Unblock lacks the new version.
+      if (verb === 'Delete' || verb === 'Unblock') clear();
       await act(some);
     };
     const isObvious =
-      (verb !== 'Delete' || some.length === 1) &&
-      editable.length === links.length &&
-      some.every((link) => page.includes(link));
+      (verb !== 'Delete' || some.length === 1) && editable.length === links.length && some.every(isOnPage);
     const action = {
       label: `${verb} ${plural(some.length, 'link')}`,
       isDangerous: verb === 'Delete',
@@ -71,6 +72,9 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
       )
     );
   };
+  const isChanging = [...useStore(jobs).values()].some(({ changesLinks }) => changesLinks);
+  // Another change would act on the versions that the running one is about to replace.
+  if (isChanging && dialog === undefined) return <small>The actions return when the running task has ended.</small>;
   return (
     <>
       <CompareButton links={links} />
@@ -81,7 +85,7 @@ export function BulkActions({ selection }: { readonly selection: Selection }): V
       >
         QR codes
       </Button>
-      {editable.length > 0 && <EditButtons all={links} editable={editable} onStart={clear} show={setDialog} />}
+      {editable.length > 0 && <EditButtons all={links} editable={editable} onTransfer={clear} show={setDialog} />}
       {button(
         'Disable',
         editable.filter((link) => !link.disabled),
@@ -116,34 +120,34 @@ interface Scope {
 
 function EditButtons({
   show,
-  onStart,
+  onTransfer,
   ...scope
-}: Scope & { onStart: () => void; show: (dialog?: VNode) => void }): VNode {
-  const events = { onStart, onClose: () => show() };
+}: Scope & { onTransfer: () => void; show: (dialog?: VNode) => void }): VNode {
+  const onClose = (): void => show();
   const transfer = (
-    <TransferDialog links={scope.editable} {...events}>
+    <TransferDialog links={scope.editable} onStart={onTransfer} onClose={onClose}>
       <Omitted {...scope} />
     </TransferDialog>
   );
   const expiry = (
-    <ExpiryDialog links={scope.editable} {...events}>
+    <ExpiryDialog links={scope.editable} onClose={onClose}>
       {scope.editable.length > 1 && <LinkExamples links={scope.editable} />}
       <Omitted {...scope} />
     </ExpiryDialog>
   );
   const campaign = (
-    <CampaignDialog links={scope.editable} {...events}>
+    <CampaignDialog links={scope.editable} onClose={onClose}>
       <Omitted {...scope} />
     </CampaignDialog>
   );
   const replace = (
-    <ReplaceDialog links={scope.editable} {...events}>
+    <ReplaceDialog links={scope.editable} onClose={onClose}>
       <Omitted {...scope} />
     </ReplaceDialog>
   );
   return (
     <>
-      <Button icon="tag" onClick={() => show(<TagDialog {...scope} {...events} />)}>
+      <Button icon="tag" onClick={() => show(<TagDialog {...scope} onClose={onClose} />)}>
         Edit tags
       </Button>
       <Button icon="campaign" onClick={() => show(campaign)}>
@@ -167,7 +171,7 @@ function Omitted({ all, editable }: Scope): VNode | null {
   return count === 0 ? null : <p class="muted">This skips {plural(count, 'selected link')} that you cannot change.</p>;
 }
 
-function TagDialog({ all, editable, onStart, onClose }: Scope & Record<'onStart' | 'onClose', () => void>): VNode {
+function TagDialog({ all, editable, onClose }: Scope & { readonly onClose: () => void }): VNode {
   const [added, setAdded] = useState('');
   const [removed, setRemoved] = useState<readonly string[]>([]);
   const present = [...new Set(editable.flatMap(({ tags = [] }) => tags))].toSorted();
@@ -178,7 +182,6 @@ function TagDialog({ all, editable, onStart, onClose }: Scope & Record<'onStart'
   const changed = editable.filter((link) => tagsOf(link).join() !== (link.tags ?? []).join());
   const run = async (): Promise<void> => {
     if (changed.length === 0) throw new Error('this changes no link; enter a new tag, or choose one to remove');
-    onStart();
     void updateLinks('Changed the tags of', changed, (link) => ({ tags: tagsOf(link) }));
   };
   const toggle = (tag: string): void =>

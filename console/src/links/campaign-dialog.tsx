@@ -15,7 +15,7 @@ import { Menu } from '../ui/menu.tsx';
 import { editAction, EditExamples } from './destination-edits.tsx';
 import type { EditDialogProps } from './destination-edits.tsx';
 
-export function CampaignDialog({ links, onStart, onClose, children }: EditDialogProps): VNode {
+export function CampaignDialog({ links, onClose, children }: EditDialogProps): VNode {
   const presets = usePresets();
   const [changes, setChanges] = useState<UtmValues>({});
   const targets = useMemo(() => links.filter(({ url }) => !isAliasUrl(url)), [links]);
@@ -34,11 +34,7 @@ export function CampaignDialog({ links, onStart, onClose, children }: EditDialog
   const apply = (preset: UtmValues): void =>
     setChanges(Object.fromEntries(utmNames.map((name) => [name, preset[name] ?? changes[name]])));
   return (
-    <Dialog
-      title={`Campaign of ${plural(links.length, 'link')}`}
-      action={editAction(links, edits, onStart)}
-      onClose={onClose}
-    >
+    <Dialog title={`Campaign of ${plural(links.length, 'link')}`} action={editAction(links, edits)} onClose={onClose}>
       <UtmInputs presets={presets} fieldOf={fieldOf} onChange={change} />
       {presets.length > 0 && (
         <div>

@@ -4,6 +4,7 @@ import { examplesMax } from '@shortlink/client/link-examples.ts';
 import { applyEdit, changedUrls } from '@shortlink/client/replace-destinations.ts';
 import type { DestinationEdit } from '@shortlink/client/replace-destinations.ts';
 import type { ComponentChildren, VNode } from 'preact';
+import { ifUnchanged } from '../jobs/later-changes.ts';
 import { runSteps } from '../jobs/run-steps.ts';
 import type { Step } from '../jobs/run-steps.ts';
 import { appliedUpdate } from '../jobs/unknown-outcomes.ts';
@@ -15,18 +16,16 @@ import { readableUrl } from '../text/readable-url.ts';
 
 export interface EditDialogProps {
   readonly links: readonly ShownLink[];
-  readonly onStart: () => void;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
 
 /** Returns the action of a dialog. The links come from one list, which may have shown them as unused. */
-export function editAction(links: readonly ShownLink[], edits: readonly DestinationEdit[], onStart: () => void) {
+export function editAction(links: readonly ShownLink[], edits: readonly DestinationEdit[]) {
   return {
     label: edits.length === 0 ? 'Change links' : `Change ${plural(edits.length, 'link')}`,
     isDisabled: edits.length === 0,
     run: async (): Promise<void> => {
-      onStart();
       void runSteps(
         'Changed',
         edits.map((edit) => stepOf(edit, links[0]?.unusedSince)),
@@ -39,7 +38,7 @@ function stepOf(edit: DestinationEdit, unusedSince: string | undefined): Step {
   const { code, before, after } = edit;
   const revertStep = (undo: DestinationEdit): Step => ({
     code,
-    run: async () => applyEdit(api, undo).then(() => undefined),
+    run: async () => ifUnchanged(undo, async (revision) => applyEdit(api, { ...undo, revision })),
   });
   return {
     code,

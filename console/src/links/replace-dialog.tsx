@@ -12,7 +12,7 @@ import { planOf } from './replace-plan.ts';
 
 const suggestionsMax = 20;
 
-export function ReplaceDialog({ links, onStart, onClose, children }: EditDialogProps): VNode {
+export function ReplaceDialog({ links, onClose, children }: EditDialogProps): VNode {
   const hosts = useMemo(() => destinationHosts(links).slice(0, suggestionsMax), [links]);
   const hostsId = useId();
   const [from, setFrom] = useState(hosts[0] ?? '');
@@ -23,7 +23,7 @@ export function ReplaceDialog({ links, onStart, onClose, children }: EditDialogP
     [links, from, to, includesVariant],
   );
   return (
-    <Dialog title="Replace in destinations" action={editAction(links, edits, onStart)} onClose={onClose}>
+    <Dialog title="Replace in destinations" action={editAction(links, edits)} onClose={onClose}>
       <Field
         label="Old address"
         hint="A host, optionally with a path. Subdomains do not match."

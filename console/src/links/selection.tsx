@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The selection of a list, which spans its pages, outlives the screen, and is cleared when the filters change.
+// The selection of a list, which spans its pages, outlives the screen and edits of its links, and is cleared when the filters change.
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import type { ShownLink } from '../link/link-actions.ts';
+import { statusOf } from '../link/link-state.ts';
+import { changedLink } from '../state/api.ts';
 import { Store, useStore } from '../state/store.ts';
 import { formatNumber } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
@@ -17,6 +20,7 @@ export interface Selection {
   /** The rows are still those of the previous filters. They stay visible while the next ones load, but take no input. */
   readonly isStale: boolean;
   readonly has: (link: Link) => boolean;
+  readonly isOnPage: (link: Link) => boolean;
   readonly set: (links: readonly Link[], isSelected: boolean) => void;
   /** With `isRange`, also changes the rows up to the one that was toggled last. */
   readonly toggle: (link: Link, isRange: boolean) => void;
@@ -29,7 +33,18 @@ interface Keyed<Links> {
   readonly links: Links;
 }
 
-const current = new Store<Keyed<ReadonlyMap<string, Link>>>({ key: '', links: new Map() });
+const current = new Store<Keyed<Map<string, Link>>>({ key: '', links: new Map() });
+
+// The next action needs the new version, also of a link on another page. The list renders again when a change has
+// ended, so the map is not copied for each link.
+changedLink.subscribe((link) => {
+  const { links } = current.value;
+  const selected: (Link & ShownLink) | undefined = link && links.get(link.code);
+  if (link === undefined || selected === undefined) return;
+  // A link that was just changed is no longer unused.
+  if (selected.unusedSince === undefined) links.set(link.code, { ...link, status: statusOf(link) });
+  else links.delete(link.code);
+});
 
 export function useSelection(key: string, shown: Keyed<readonly Link[]> | undefined): Selection {
   const state = useStore(current);
@@ -42,7 +57,8 @@ export function useSelection(key: string, shown: Keyed<readonly Link[]> | undefi
   const isStale = shown !== undefined && shown.key !== key;
   const selected = new Map(state.key === key ? state.links : []);
   // Writes are conditional on the revision, so act on the version that the user sees.
-  for (const link of page) if (selected.has(link.code)) selected.set(link.code, link);
+  for (const link of page)
+    if (link.revision >= (selected.get(link.code)?.revision ?? Infinity)) selected.set(link.code, link);
   const set: Selection['set'] = (links, isSelected) => {
     const next = new Map(selected);
     for (const link of links) {
@@ -60,7 +76,16 @@ export function useSelection(key: string, shown: Keyed<readonly Link[]> | undefi
     );
     anchor.current = link.code;
   };
-  return { links: [...selected.values()], page, isStale, has: ({ code }) => selected.has(code), set, toggle, clear };
+  return {
+    links: [...selected.values()],
+    page,
+    isStale,
+    has: ({ code }) => selected.has(code),
+    isOnPage: ({ code }) => page.some((link) => link.code === code),
+    set,
+    toggle,
+    clear,
+  };
 }
 
 export function RowCheckbox({ link, selection }: { readonly link: Link; readonly selection: Selection }): VNode {
@@ -85,7 +110,7 @@ interface HeaderProps {
 }
 
 export function ListHeader({ selection, range, total = 0, hasUncountedPages, loadAll, children }: HeaderProps): VNode {
-  const { links, page, has, set, clear } = selection;
+  const { links, page, has, isOnPage, set, clear } = selection;
   const isAll = page.length > 0 && page.every(has);
   return (
     <div class="list-header">
@@ -102,7 +127,7 @@ export function ListHeader({ selection, range, total = 0, hasUncountedPages, loa
           Select all {hasUncountedPages ? 'matches' : formatNumber(total)}
         </Button>
       )}
-      {links.some((link) => !page.includes(link)) && (
+      {!links.every(isOnPage) && (
         <Button variant="quiet" label="Clear the selection" onClick={clear}>
           Clear
         </Button>

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ShortlinkError } from '@shortlink/client';
+import type { Api } from '@shortlink/client';
 import { apiMethods } from '@shortlink/client/api-client.ts';
 import { errorOf } from '@shortlink/client/errors.ts';
 import { warningOf } from '@shortlink/client/response-warning.ts';
 import { Transport } from '@shortlink/client/transport.ts';
+import { repeatable } from './repeatable.ts';
 import { saveCsvFile } from './save-file.ts';
+import { Store } from './store.ts';
 import { team } from './team.ts';
 
 /** The API is next to the console, under the same path prefix. */
@@ -12,7 +15,23 @@ export const apiUrl = new URL('..', location.href).href;
 
 /** `connect` would also bundle streams, topics and rooms, which the console does not use. */
 export const transport = new Transport({ nodes: [apiUrl], session: true, team: () => team.value });
-export const { api } = transport;
+
+/** The link that this tab has changed last, as the node returned it. */
+export const changedLink = new Store<Api.Link | undefined>(undefined);
+
+function announce(link: Api.Link): Api.Link {
+  changedLink.set(link);
+  return link;
+}
+
+export const api: Api.Methods = {
+  ...transport.api,
+  createLink: repeatable(transport.api.createLink, () => team.value),
+  createApiKey: repeatable(transport.api.createApiKey, () => team.value),
+  createWebhook: repeatable(transport.api.createWebhook, () => team.value),
+  updateLink: async (input, options) => announce(await transport.api.updateLink(input, options)),
+  restoreLink: async (input, options) => announce(await transport.api.restoreLink(input, options)),
+};
 
 /** Returns a client that acts for this team, or for the user themselves, whichever team is selected. */
 export function apiFor(name: string | undefined): typeof api {
