@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialogs that create, show, expire, limit, detach and revoke an API key.
 import type { Api } from '@shortlink/client';
+import { ShortlinkError } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { ExpiryField } from '../link/expiry-field.tsx';
@@ -39,7 +40,15 @@ export function CreateDialog({
   const run = async (): Promise<void> => {
     const expiresAt = fromLocalInput(expiry);
     const limits = { ...(expiresAt && { expiresAt }), ...(rate && { requestsPerMinute: Number(rate) }) };
-    const { token } = await api.createApiKey({ body: { name: name.trim(), role, ...limits } });
+    const { token } = await api
+      .createApiKey({ body: { name: name.trim(), role, ...limits } })
+      .catch((error: unknown) => {
+        // The node's advice needs options that this dialog lacks.
+        if (!(error instanceof ShortlinkError) || error.reason !== 'unknownOwner' || !name.includes('@')) throw error;
+        throw new Error(
+          `“${name.trim()}” is not the verified address of a person; invite them first, or choose a name that is not an address`,
+        );
+      });
     onCreated(token);
   };
   return (

@@ -43,9 +43,11 @@ const changeLabels: Readonly<Record<string, string>> = {
   creatorId: 'Owner',
   code: 'Link',
   utmCampaign: 'Campaign',
+  httpStatus: 'HTTP status',
+  webhook: 'ID',
 };
 /** The sentence of a request already states these details. */
-const impliedDetails = new Set(['banned', 'blocked', 'dryRun', 'disabled', 'action']);
+const impliedDetails = new Set(['banned', 'blocked', 'dryRun', 'disabled', 'action', 'delivered']);
 const shownValues = 10;
 
 interface EventProps {
@@ -85,10 +87,14 @@ function Request({ event, outcome }: EventProps & { readonly outcome: string }):
   );
   const team = teamNameOf(event.target);
   if (team !== undefined && team !== object) entries.unshift(['team', team]);
+  // Several webhooks can have one origin, and the rest of a URL may be secret.
+  const webhook = /^webhook:(.+)/.exec(event.target ?? '')?.[1];
+  if (webhook !== undefined) entries.unshift(['webhook', webhook]);
   return (
     <>
       {action} {object && <strong>{isOwner ? <Party id={object} /> : <bdi>{object}</bdi>}</strong>}{' '}
       {outcome !== 'ok' && <span class="badge bad">{wordsOf(outcome)}</span>}
+      {event.details?.['delivered'] === false && <span class="badge bad">Not delivered</span>}
       <Details entries={entries} />
     </>
   );

@@ -6,7 +6,7 @@ import { findBanScope } from '@shortlink/client/owners.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { LinkExamples, Previewed, usePreview } from '../jobs/preview.tsx';
-import { useOwnerNames } from '../owners/owner-names.ts';
+import { shortIdOf, useOwnerNames } from '../owners/owner-names.ts';
 import { OwnerPicker } from '../owners/owner-picker.tsx';
 import { useOwners } from '../owners/use-owners.ts';
 import { api } from '../state/api.ts';
@@ -79,7 +79,7 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
   const nameOf = useOwnerNames();
   const name = ban.kind === 'host' ? ban.value : nameOf(related?.value ?? ban.value);
   const { spellings = [], uncovered = [] } = related ?? {};
-  const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${[name, ...spellings].join(' and ')}`;
+  const scope = `${ban.kind === 'host' ? 'to' : 'of'} ${[...new Set([name, ...spellings.map(nameOf)])].join(' and ')}`;
   const preview = usePreview(async (signal) =>
     blockLinks(api, { ...ban, dryRun: true, firstPage, stopAfterMs: banPreviewMs, signal }),
   );
@@ -105,8 +105,8 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
       )}
       {uncovered.map((id) => (
         <Notice key={id} tone="warn">
-          This ban does not cover {nameOf(id) === id ? id : `${nameOf(id)} (${id})`}, which has the same email address.
-          If that is the same person, ban it too.
+          This ban does not cover {nameOf(id) === id ? id : `${nameOf(id)} (${shortIdOf(id)})`}, which has the same
+          email address. If that is the same person, ban it too.
         </Notice>
       ))}
       <Previewed preview={preview}>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { advised, describe, withoutField } from '@shortlink/importer/model/messages.ts';
 import { expect, test } from 'vitest';
+import { formatTime } from '../text/format.ts';
 import { noticeSentences, rowWording } from './console-wording.ts';
 
 test.each([
@@ -33,4 +34,11 @@ test('notices keep the spelling of headings and hosts, and omit the time zone', 
     's.example is not a configured domain.',
     'The file changes Status (1), Expires (20).',
   ]);
+});
+
+test('the time of a conflicting change is local', () => {
+  const time = '2030-03-15T12:00:00.000Z';
+  expect(describe(`the link was changed here at ${time}`, rowWording)).toBe(
+    `the link was changed here at ${formatTime(time)}`,
+  );
 });

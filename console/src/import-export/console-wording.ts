@@ -4,7 +4,7 @@ import type { Field } from '@shortlink/importer/model/headings.ts';
 import { describe } from '@shortlink/importer/model/messages.ts';
 import type { Change, Message, Problem, Setting, Wording } from '@shortlink/importer/model/messages.ts';
 import { withFieldLabels } from '../text/field-labels.ts';
-import { capitalize } from '../text/format.ts';
+import { capitalize, formatTime } from '../text/format.ts';
 import { fieldLabels } from './column-labels.ts';
 
 const instructions: Readonly<Record<Setting, string>> = {
@@ -40,8 +40,13 @@ function adviceFor(change: Change): string {
 /** A generated or reused code is no cause for a warning here, because the result lists the short URLs. */
 export const rowWording: Wording = {
   adviceFor,
-  textOf: ({ text, fields, isCodeReport }) => (isCodeReport === true ? undefined : withFieldLabels(text, fields)),
+  textOf: ({ text, fields, isCodeReport }) =>
+    isCodeReport === true ? undefined : withLocalTimes(withFieldLabels(text, fields)),
 };
+
+function withLocalTimes(text: string): string {
+  return text.replaceAll(/(?<= at )\d{4}-\d\d-\d\dT[\d:.]+Z/g, formatTime);
+}
 
 /** A notice can name the headings of the file, which keep their spelling. */
 function noticeText({ text, fields, remedies = [] }: Problem): string | undefined {

@@ -4,9 +4,10 @@ import { defaultDomain } from '@shortlink/client/codes.ts';
 import { utmFields } from '@shortlink/importer/fields/campaigns.ts';
 import type { Field } from '@shortlink/importer/model/headings.ts';
 import { indexOfColumn } from '@shortlink/importer/model/questions.ts';
-import { separators } from '@shortlink/importer/model/source.ts';
+import { ImportError, separators } from '@shortlink/importer/model/source.ts';
 import type { ReadOptions, Separator } from '@shortlink/importer/model/source.ts';
 import type { VNode } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { DomainSelect } from '../domains/domain-select.tsx';
 import { useDomains } from '../state/domains.ts';
 import { capitalize } from '../text/format.ts';
@@ -67,8 +68,16 @@ export function ImportSettings({ session }: { readonly session: ImportSession })
   const domains = useDomains();
   const shown = previewFields(session);
   const others = (Object.keys(fieldLabels) as Field[]).filter((field) => !shown.includes(field));
+  const details = useRef<HTMLDetailsElement>(null);
+  // The answers to a question about a column offer to ignore it, but only these controls can assign it to any field.
+  const { error } = session.run;
+  const asksAboutColumn =
+    error instanceof ImportError && error.answers?.some(({ ignore }) => ignore !== undefined) === true;
+  useLayoutEffect(() => {
+    if (asksAboutColumn) details.current?.setAttribute('open', '');
+  }, [asksAboutColumn]);
   return (
-    <details class="import-settings">
+    <details class="import-settings" ref={details}>
       <summary>More settings</summary>
       <div>
         <Select<boolean>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { WithNames } from '../owners/owner-name.tsx';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { Button } from '../ui/button.tsx';
@@ -24,14 +25,16 @@ export function JobPanel(): VNode {
             {progress === undefined && <Icon name={isError ? 'alert' : 'check'} />}
             <div class="grow">
               <p role="status" aria-busy={progress !== undefined}>
-                {text}
+                <WithNames text={text} />
               </p>
               {progress !== undefined && <progress aria-label={text} value={progress} />}
             </div>
             {details.length > 0 && (
               <ul class="job-details breakable" aria-label="Problems" tabIndex={0}>
                 {details.map((line, i) => (
-                  <li key={i}>{line}</li>
+                  <li key={i}>
+                    <WithNames text={line} />
+                  </li>
                 ))}
               </ul>
             )}

@@ -3,6 +3,7 @@
 // to the image instead of showing it.
 import type { VNode } from 'preact';
 import { shortUrl } from '../addresses/short-url.ts';
+import { withScheme } from '../text/typed-urls.ts';
 import { Disclosure } from '../ui/disclosure.tsx';
 import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
@@ -11,7 +12,7 @@ export const cardFieldNames = ['cardTitle', 'cardDescription', 'cardImageUrl'] a
 export type CardField = (typeof cardFieldNames)[number];
 
 interface CardProps {
-  readonly bind: (name: CardField) => FieldProps;
+  readonly bind: (name: CardField | 'url') => FieldProps;
   /** The full code, or a placeholder for a generated one. */
   readonly code: string;
 }
@@ -40,6 +41,8 @@ export function CardFields(props: CardProps): VNode {
 function CardPreview({ bind, code }: CardProps): VNode {
   const [title, description, imageUrl = ''] = cardFieldNames.map((name) => bind(name).value.trim());
   const image = webUrlOf(imageUrl);
+  // The node gives a card without a title the host of the destination.
+  const shownTitle = title || webUrlOf(withScheme(bind('url').value.trim()))?.hostname;
   return (
     <figure class="social-card" aria-label="Card preview">
       {image && (
@@ -51,7 +54,7 @@ function CardPreview({ bind, code }: CardProps): VNode {
       )}
       <figcaption translate={false}>
         <small class="muted">{webUrlOf(shortUrl(code))?.host}</small>
-        {title && <strong dir="auto">{title}</strong>}
+        {shownTitle && <strong dir="auto">{shownTitle}</strong>}
         {description && <p dir="auto">{description}</p>}
       </figcaption>
     </figure>

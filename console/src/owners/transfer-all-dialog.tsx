@@ -3,6 +3,7 @@ import { creatorIdsOf, OwnerResolver, recipientName } from '@shortlink/client/ow
 import { reportSubject } from '@shortlink/client/shared-reports.ts';
 import type { TransferProgress } from '@shortlink/client/transfer-links.ts';
 import { previewOwners, transferOwners } from '@shortlink/client/transfer-owners.ts';
+import type { OwnersPreview } from '@shortlink/client/transfer-owners.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { setJob } from '../jobs/jobs.ts';
@@ -16,6 +17,7 @@ import { Notice } from '../ui/states.tsx';
 import { showToast } from '../ui/toasts.ts';
 import { useOwnerNames } from './owner-names.ts';
 import { OwnerPicker } from './owner-picker.tsx';
+import { OwnerWebhooks } from './owner-webhooks.tsx';
 import { useOwners } from './use-owners.ts';
 
 /** The selected team would hide the shared reports and aliases of other owners. */
@@ -27,7 +29,7 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
   const [done, setDone] = useState(0);
   const owners = useOwners().filter(({ value }) => value !== from);
   const [movesReports, setMovesReports] = useState(false);
-  const preview = usePreview(async (signal) => previewOwners(api, await storedIdsOf(from), { signal }));
+  const preview = usePreview(async (signal) => previewOf(from, signal));
   const run = async (): Promise<void> => {
     const name = to.trim();
     const [id] = name === '' ? [] : await creatorIdsOf(api, name);
@@ -61,6 +63,7 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
           <>
             <p>Transfers {summaryOf(found, 'skips')}.</p>
             <LinkExamples links={found.examples} count={found.transferred} />
+            <OwnerWebhooks creatorIds={found.creatorIds} />
           </>
         )}
       </Previewed>
@@ -85,20 +88,37 @@ export function TransferAllDialog({ from, onClose }: { readonly from: string; re
   );
 }
 
-/** Says how many links an owner who is about to be deleted still has. */
+/** Names the links and webhooks that an owner who is about to be deleted still has. */
 export function TransferOffer({ from, onAccept }: { readonly from: string; readonly onAccept: () => void }): VNode {
-  const preview = usePreview(async (signal) => previewOwners(api, await storedIdsOf(from), { signal }));
+  const preview = usePreview(async (signal) => previewOf(from, signal));
   return (
     <Previewed preview={preview}>
-      {({ transferred }) =>
-        transferred > 0 && (
-          <Notice tone="warn" action={<Button onClick={onAccept}>Transfer links</Button>}>
-            Give {plural(transferred, 'link')} to another owner first.
-          </Notice>
-        )
-      }
+      {(found) => (
+        <>
+          {found.transferred > 0 && (
+            <Notice tone="warn" action={<Button onClick={onAccept}>Transfer links</Button>}>
+              Give {plural(found.transferred, 'link')} to another owner first.
+            </Notice>
+          )}
+          {skippedOf(found) !== '' && (
+            <Notice tone="warn">
+              A transfer skips {skippedOf(found)}, which would keep the deleted owner. To move such a link, first
+              unblock or restore it.
+            </Notice>
+          )}
+          <OwnerWebhooks creatorIds={found.creatorIds} />
+        </>
+      )}
     </Previewed>
   );
+}
+
+async function previewOf(
+  owner: string,
+  signal: AbortSignal,
+): Promise<OwnersPreview & { creatorIds: readonly string[] }> {
+  const creatorIds = await storedIdsOf(owner);
+  return { ...(await previewOwners(api, creatorIds, { signal })), creatorIds };
 }
 
 /** A person can have further creator IDs besides their owner ID. */
@@ -107,10 +127,14 @@ async function storedIdsOf(owner: string): Promise<readonly string[]> {
   return match?.candidates.find(({ creatorId }) => creatorId === owner)?.creatorIds ?? [owner];
 }
 
-function summaryOf({ transferred, blocked, removed }: TransferProgress, skips: string): string {
-  const left = [
+function summaryOf(progress: TransferProgress, skips: string): string {
+  const skipped = skippedOf(progress);
+  return `${plural(progress.transferred, 'link')}${skipped && `, and ${skips} ${skipped}`}`;
+}
+
+function skippedOf({ blocked, removed }: TransferProgress): string {
+  return [
     ...(blocked.length === 0 ? [] : [plural(blocked.length, 'blocked link')]),
     ...(removed.length === 0 ? [] : [`${plural(removed.length, 'link')} in the trash`]),
-  ];
-  return `${plural(transferred, 'link')}${left.length === 0 ? '' : `, and ${skips} ${left.join(' and ')}`}`;
+  ].join(' and ');
 }

@@ -23,7 +23,7 @@ export function InvitationDialog({
     <Dialog title={recipient ? `Send this to ${recipient}` : 'Open this on your other device'} onClose={onClose}>
       <p class="muted">
         Anyone with this URL can sign in as {recipient ? 'them' : 'you'}, so keep it private. It works once, until{' '}
-        {formatTime(expiresAt)}, and cannot be shown again.
+        {formatTime(expiresAt)}, and cannot be shown again.{recipient && ' It replaces any earlier invitation.'}
       </p>
       {!recipient && <QrCode url={url} />}
       <div class="secret">

@@ -19,11 +19,13 @@ import { InviteDialog } from './person-dialogs.tsx';
 
 export function PeoplePage({ user }: { readonly user: Api.Session }): VNode {
   const query = useQuery('people', async (options) => {
-    const [{ users, remainingAccess }, { teams }] = await Promise.all([
+    const [{ users, remainingAccess }, { teams }, { bans }] = await Promise.all([
       peopleWithAccess(api, options),
       api.listTeams({}, options),
+      api.listBans({}, options),
     ]);
-    return { people: users, remainingAccess, teams };
+    const bannedIds = new Set(bans.filter(({ kind }) => kind === 'owner').map(({ value }) => value));
+    return { people: users, remainingAccess, teams, bannedIds };
   });
   const { oidc, invitations } = useStore(session).methods ?? {};
   const [dialog, setDialog] = useState<VNode>();

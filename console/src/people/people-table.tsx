@@ -23,6 +23,7 @@ import {
   DeleteDialog,
   DisableDialog,
   EditDialog,
+  hasOpenInvitation,
   IntegrationsDialog,
   InviteAgainDialog,
   SignOutDialog,
@@ -39,9 +40,10 @@ interface Context {
 
 interface TableProps extends Context {
   readonly ownId: string | undefined;
+  readonly bannedIds: ReadonlySet<string>;
 }
 
-export function PeopleTable({ ownId, ...context }: TableProps): VNode {
+export function PeopleTable({ ownId, bannedIds, ...context }: TableProps): VNode {
   const { people } = context;
   const [search, setSearch] = useState('');
   const wanted = search.trim().toLowerCase();
@@ -60,7 +62,7 @@ export function PeopleTable({ ownId, ...context }: TableProps): VNode {
         <Table
           rows={found.slice(0, shownPeople)}
           columns={{
-            Name: (person) => <Name {...person} />,
+            Name: (person) => <Name person={person} isBanned={bannedIds.has(ownerIdOf(person))} />,
             Role: ({ role, disabled, deactivated, suspended }) =>
               disabled ? (
                 <span class="badge bad">{deactivated === true ? 'Deactivated' : 'Disabled'}</span>
@@ -85,11 +87,11 @@ export function PeopleTable({ ownId, ...context }: TableProps): VNode {
   );
 }
 
-function Name(person: Api.User): VNode {
+function Name({ person, isBanned }: { readonly person: Api.User; readonly isBanned: boolean }): VNode {
   const { name, email, addressKeys = [], duplicateIds = [] } = person;
   return (
     <>
-      <strong>{name}</strong>
+      <strong>{name}</strong> {isBanned && <span class="badge bad">Banned</span>}
       <small>
         {email}
         {addressKeys.length > 0 && ` · ${plural(addressKeys.length, 'API key')}`}
@@ -130,7 +132,8 @@ function Actions({ person, people, teams, setDialog }: Context & { readonly pers
     (session.value.methods?.invitations !== undefined || person.standIn === true);
   const show = (invitation: ShownInvitation): void => setDialog(<InvitationDialog {...invitation} onClose={onClose} />);
   const invite = async (): Promise<void> => {
-    if (person.providerGone) setDialog(<InviteAgainDialog {...props} onInvited={show} />);
+    if (person.providerGone === true || hasOpenInvitation(person))
+      setDialog(<InviteAgainDialog {...props} onInvited={show} />);
     else show({ ...(await api.createInvitation({ id: person.id, body: {} })), recipient: person.name });
   };
   return (

@@ -79,25 +79,35 @@ interface PersonProps {
   readonly onClose: () => void;
 }
 
-/** Invites someone whose provider is no longer configured, and who therefore has no role. */
-export function InviteAgainDialog({
-  person: { id, name, emailUnverified },
-  onInvited,
-  onClose,
-}: PersonProps & Pick<InviteProps, 'onInvited'>): VNode {
+export function hasOpenInvitation({ invitationExpiresAt, invitationInvalid }: Api.User): boolean {
+  return (
+    invitationExpiresAt !== undefined && Date.parse(invitationExpiresAt) > Date.now() && invitationInvalid !== true
+  );
+}
+
+/** Replaces an open invitation, or invites someone whose provider is no longer configured, and who therefore has no role. */
+export function InviteAgainDialog({ person, onInvited, onClose }: PersonProps & Pick<InviteProps, 'onInvited'>): VNode {
+  const { id, name, emailUnverified, providerGone = false } = person;
   const [role, setRole] = useState<Role>('member');
   const run = async (): Promise<void> =>
-    onInvited({ ...(await api.createInvitation({ id, body: { role } })), recipient: name });
+    onInvited({ ...(await api.createInvitation({ id, body: providerGone ? { role } : {} })), recipient: name });
   return (
     <Dialog title={`Invite ${name}`} action={{ label: 'Invite', hasNextStep: true, run }} onClose={onClose}>
-      <p class="muted">Their provider is no longer configured. They keep their links, keys and reports.</p>
-      {emailUnverified && (
-        <Notice tone="warn">
-          The provider reported their address as unverified. Check who used this account, because its personal keys will
-          work again.
-        </Notice>
+      {hasOpenInvitation(person) && (
+        <Notice tone="warn">They have an unused invitation. Its URL stops working, so send them the new one.</Notice>
       )}
-      <RoleField role={role} onChange={setRole} />
+      {providerGone && (
+        <>
+          <p class="muted">Their provider is no longer configured. They keep their links, keys and reports.</p>
+          {emailUnverified && (
+            <Notice tone="warn">
+              The provider reported their address as unverified. Check who used this account, because its personal keys
+              will work again.
+            </Notice>
+          )}
+          <RoleField role={role} onChange={setRole} />
+        </>
+      )}
     </Dialog>
   );
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The empty, loading and error states that all screens share.
 import type { ComponentChildren, VNode } from 'preact';
+import { WithNames } from '../owners/owner-name.tsx';
 import { refreshQueries } from '../state/use-query.ts';
 import type { Query } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
@@ -44,7 +45,11 @@ export function Notice({ tone, action, children }: NoticeProps): VNode {
 }
 
 export function ErrorNotice({ error }: { readonly error: unknown }): VNode | null {
-  return error === undefined ? null : <Notice tone="bad">{errorText(error)}</Notice>;
+  return error === undefined ? null : (
+    <Notice tone="bad">
+      <WithNames text={errorText(error)} />
+    </Notice>
+  );
 }
 
 export function Skeleton(): VNode {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { WithNames } from '../owners/owner-name.tsx';
 import { useStore } from '../state/store.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
 import { Button } from './button.tsx';
@@ -35,7 +36,9 @@ export function Toaster(): VNode {
       {current && (
         <div class="toast">
           <Icon name={current.isError ? 'alert' : 'check'} />
-          <p>{current.text}</p>
+          <p>
+            <WithNames text={current.text} />
+          </p>
           {current.undo && (
             <Button icon="undo" onClick={undo}>
               Undo

@@ -6,6 +6,7 @@ import { useState } from 'preact/hooks';
 import { OwnerPicker } from '../owners/owner-picker.tsx';
 import { useOwners } from '../owners/use-owners.ts';
 import { api } from '../state/api.ts';
+import { fieldLabels } from '../text/field-labels.ts';
 import { CopyButton } from '../ui/copy-button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
@@ -99,6 +100,9 @@ export function WebhookDialog({ webhook, onCreated, onClose }: WebhookProps): VN
           </label>
         ))}
       </fieldset>
+      {types.includes('link.clicked') && (
+        <small>Only links with the option “{fieldLabels.reportClicks}” cause link.clicked.</small>
+      )}
     </Dialog>
   );
 }

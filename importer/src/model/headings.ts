@@ -14,9 +14,9 @@ const synonyms = {
   domain: 'domain hostname host domainid domainfullname',
   title:
     'title linktitle name description campaignname titel titre título titulo titolo tytuł название заголовок タイトル 标题 標題 제목',
-  tags: 'tags tag labels schlagwörter étiquettes etiquetas теги タグ 标签',
+  tags: 'tags tag labels schlagwörter étiquettes etiquetas štítky značky tagy tagi etykiety теги タグ 标签',
   notes:
-    'notes note comment comments description remarks remark notizen notiz bemerkung kommentar commentaire notas заметки 備考 备注',
+    'notes note comment comments description remarks remark notizen notiz bemerkung kommentar commentaire notas poznámka poznámky komentář uwagi notatka notatki komentarz заметки 備考 备注',
   cardTitle: 'cardtitle ogtitle ogmetadatatitle',
   cardDescription: 'carddescription ogdescription ogmetadatadescription',
   cardImageUrl: 'cardimageurl cardimage ogimage ogimageurl ogmetadataimage',

@@ -101,7 +101,12 @@ test('a CSV file is named after its selection, and has the short URL, title and 
   await add('sale', { count: 3, scan: true }, { at: '2029-01-01' });
   const response = await download('tag=spring&scan=true&from=2030-03-04&timeZone=Europe/Berlin&format=csv');
   expect(response.headers.get('content-disposition')).toBe('attachment; filename="link-clicks-spring.csv"');
-  expect(downloadHeaders('clicks', { utmCampaign: 'advent grüße' }, 'csv')[1][1]).toBe(
+  const hosts = new Map([['old.example', 'new.example']]);
+  expect(downloadHeaders('clicks', { code: 'a@old.example' }, 'csv', hosts)[1][1]).toContain(
+    'clicks-a-new.example.csv',
+  );
+  expect(downloadHeaders('clicks', { domain: 'old.example' }, 'csv', hosts)[1][1]).toContain('clicks-new.example.csv');
+  expect(downloadHeaders('clicks', { utmCampaign: 'advent grüße' }, 'csv', hosts)[1][1]).toBe(
     `attachment; filename="clicks-advent-gr--e.csv"; filename*=UTF-8''clicks-advent-gr%C3%BC%C3%9Fe.csv`,
   );
   expect((await response.text()).split('\n')).toEqual([

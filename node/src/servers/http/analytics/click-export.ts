@@ -2,6 +2,7 @@
 // Renders an export of click statistics as one page of JSON, or as a file with all pages.
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import { splitCode } from '@shortlink/common/links/domains.ts';
 import type { ClickQuery, ClickService } from '../../../services/analytics/clicks/clicks.ts';
 import { exportText } from '../../../services/analytics/clicks/export/click-csv.ts';
 import type { CombinationRow, LinkRow } from '../../../services/analytics/clicks/export/export-clicks.ts';
@@ -69,10 +70,28 @@ export async function exportPieces(
   return pieces();
 }
 
-/** The file is named after the selection. */
-export function downloadHeaders(prefix: string, selector: LinkSelector, format: keyof typeof contentTypes) {
+/** The file is named after the selection, with the current host of a renamed domain. */
+export function downloadHeaders(
+  prefix: string,
+  selector: LinkSelector,
+  format: keyof typeof contentTypes,
+  primaryHosts: ShortUrls['primaryHosts'],
+) {
   const { code, tag, tags = [], domain, creatorId, utmSource, utmMedium, utmCampaign } = selector;
-  const parts = [prefix, code, tag, ...tags, domain, creatorId, utmSource, utmMedium, utmCampaign];
+  const hostOf = (name: string | undefined): string | undefined => name && (primaryHosts.get(name) ?? name);
+  const link = code === undefined ? undefined : splitCode(code);
+  const parts = [
+    prefix,
+    link?.path,
+    hostOf(link?.domain),
+    tag,
+    ...tags,
+    hostOf(domain),
+    creatorId,
+    utmSource,
+    utmMedium,
+    utmCampaign,
+  ];
   const name = parts
     .filter((part) => part !== undefined)
     .join('-')

@@ -28,7 +28,8 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
       if (!isCsv) return stats;
       if (stats.caveats.includes('linksOmitted')) throw incompleteExport('use format=json');
       warnIfHeld(context, stats.clicksHeld);
-      for (const [name, value] of downloadHeaders('clicks', query, 'csv')) context.setHeader(name, value);
+      for (const [name, value] of downloadHeaders('clicks', query, 'csv', shortUrls.primaryHosts))
+        context.setHeader(name, value);
       return new JsonText(clickCsv(stats, omitSelection === true ? undefined : query));
     }),
     exportClicks: withQueryWarnings(async ({ rows, format, cursor: given, ...selection }, context) => {
@@ -47,7 +48,8 @@ export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handl
       const pieces = await exportPieces(request, format, cursor);
       warnIfHeld(context, clicksHeld);
       const prefix = rows === 'links' ? 'link-clicks' : 'click-combinations';
-      for (const [name, value] of downloadHeaders(prefix, query, format)) context.setHeader(name, value);
+      for (const [name, value] of downloadHeaders(prefix, query, format, shortUrls.primaryHosts))
+        context.setHeader(name, value);
       return new StreamedText(pieces);
     }),
     importClicks: async ({ body }, { options }) => {

@@ -45,7 +45,9 @@ export function webhookHandlers(webhooks: Webhooks): Handlers<typeof webhookOper
     },
     testWebhook: async ({ id }, { options, describeChange }) => {
       describeChange(webhookTarget(id), receiverOf(await webhooks.get(id, options)));
-      return resultJson(await webhooks.test(id, options));
+      const result = resultJson(await webhooks.test(id, options));
+      describeChange(webhookTarget(id), { delivered: result.ok, httpStatus: result.status });
+      return result;
     },
   };
 }
