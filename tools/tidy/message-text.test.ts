@@ -8,7 +8,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'client/src/errors.ts': 'Deno, whose connection errors have no code',
   'common/src/admin/store-check-messages.ts': 'the messages that this file defines',
   'console/src/link/status-field.tsx': 'only the field names of the API, which are stable',
-  'console/src/owners/owner-names.ts': 'only the IDs of people, which are stable',
+  'console/src/state/owner-names.ts': 'only the IDs of people, which are stable',
   'console/src/people/merge-warnings.ts': 'only the IDs of people and keys, which are stable',
   'console/src/text/field-labels.ts': 'only the field names of the API, which are stable',
   'importer/src/run-import.ts': 'only the path in the field of the error',

@@ -3,8 +3,8 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { useOwnerNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
+import { useOwnerNames } from '../state/owner-names.ts';
 import { canAdminister } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Button } from '../ui/button.tsx';

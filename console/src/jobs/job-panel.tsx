@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { WithNames } from '../owners/owner-name.tsx';
 import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { Button } from '../ui/button.tsx';
 import { Icon } from '../ui/icon.tsx';
+import { WithNames } from '../ui/with-names.tsx';
 import { jobs, setJob } from './jobs.ts';
 
 /** Shows the progress and the outcome of jobs on every screen. */

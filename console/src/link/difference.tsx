@@ -2,7 +2,7 @@
 // Shows the fields in which two versions of a link differ.
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { useOwnerNames } from '../owners/owner-names.ts';
+import { useOwnerNames } from '../state/owner-names.ts';
 import { fieldLabels } from '../text/field-labels.ts';
 import { displayValue, draftFields, draftOf } from './draft.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
+import { useOwnerNames } from '../state/owner-names.ts';
 import { session } from '../state/session.ts';
-import { useOwnerNames } from './owner-names.ts';
 
 /** Names the links that a screen covers, as in "the matching links of Team sales". Undefined stands for all owners. */
 export function useCoveredLinks(owner: string | undefined, isFiltered = false): string {

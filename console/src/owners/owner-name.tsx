@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { parseOwner } from '@shortlink/client/owner-names.gen.ts';
 import type { VNode } from 'preact';
-import { shortIdOf, useOwnerNames, userNames, withNames } from './owner-names.ts';
+import { shortIdOf, useOwnerNames, userNames } from '../state/owner-names.ts';
 
 /** Shows the owner of a link by name. */
 export function OwnerName({ id }: { readonly id: string }): VNode {
   return <bdi>{useOwnerNames()(id)}</bdi>;
-}
-
-/** Shows a message of the node with names instead of the IDs of people. */
-export function WithNames({ text }: { readonly text: string }): VNode {
-  return <>{withNames(text, useOwnerNames())}</>;
 }
 
 /** Shows who made a change. People choose their names, so the start of the ID distinguishes namesakes. */

@@ -8,11 +8,11 @@ import { LinkExamples } from '../jobs/preview.tsx';
 import { runSteps } from '../jobs/run-steps.ts';
 import type { Step } from '../jobs/run-steps.ts';
 import { api } from '../state/api.ts';
+import { useOwnerNames } from '../state/owner-names.ts';
 import { session } from '../state/session.ts';
 import { plural } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
 import { Dialog } from '../ui/dialog.tsx';
-import { useOwnerNames } from './owner-names.ts';
 import { OwnerPicker } from './owner-picker.tsx';
 import { useOwners } from './use-owners.ts';
 

@@ -2,11 +2,11 @@
 import type { Api } from '@shortlink/client';
 import { allPeople, ownerIdOf } from '@shortlink/client/people.ts';
 import { api } from '../state/api.ts';
+import { ownerIds, useOwnerNames, userNames } from '../state/owner-names.ts';
 import { session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { useQuery } from '../state/use-query.ts';
 import { hasAccess } from './has-access.ts';
-import { ownerIds, useOwnerNames, userNames } from './owner-names.ts';
 
 export interface Owner {
   /** The creator ID. */

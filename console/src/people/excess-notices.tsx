@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
-import { useOwnerNames, withNames } from '../owners/owner-names.ts';
 import { api } from '../state/api.ts';
+import { useOwnerNames, withNames } from '../state/owner-names.ts';
 import { canAdminister } from '../state/session.ts';
 import { refreshQueries } from '../state/use-query.ts';
 import { capitalize } from '../text/format.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
-import { useOwnerNames, withNames } from '../owners/owner-names.ts';
+import { useOwnerNames, withNames } from '../state/owner-names.ts';
 import { capitalize } from '../text/format.ts';
 import { Notice } from '../ui/states.tsx';
 

@@ -12,7 +12,6 @@ import { route } from '../state/route.ts';
 import { useStore } from '../state/store.ts';
 import { allLinks } from '../state/team.ts';
 import { workspaceOwner } from '../state/workspace.ts';
-import { TeamSwitcher } from '../teams/team-switcher.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Toaster } from '../ui/toaster.tsx';
 import { AccessNotice } from './access-notice.tsx';
@@ -20,6 +19,7 @@ import { AccountMenu } from './account-menu.tsx';
 import { Navigation, SystemTabs } from './navigation.tsx';
 import { pages } from './pages.ts';
 import { coversAllTeams, linkCodeAt, screenAt } from './screens.ts';
+import { TeamSwitcher } from './team-switcher.tsx';
 
 export function Shell({ user }: { readonly user: Api.Session }): VNode {
   const { path } = useStore(route);

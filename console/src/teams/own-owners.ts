@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
 import { teamPrefix } from '@shortlink/client/team-names.gen.ts';
-import { visitFilters } from '../clicks/filters.ts';
-import { periodParams } from '../clicks/periods.ts';
 import { jobs } from '../jobs/jobs.ts';
-import { linkCodeAt } from '../shell/screens.ts';
 import { api } from '../state/api.ts';
-import { route, setParam } from '../state/route.ts';
+import { setParam } from '../state/route.ts';
 import { selectTeam } from '../state/session.ts';
 import { selectableTeams } from '../state/team.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -40,9 +37,6 @@ export function useWorkspaces(): readonly OwnOwner[] {
   return owners.length > 0 && canReadAll() ? [...owners, allLinksChoice] : owners;
 }
 
-/** The parameters that describe a view, and name nothing that belongs to a workspace. */
-const viewParams = new Set([...periodParams, ...visitFilters, 'sort', 'status', 'unused']);
-
 /** Looks for the same link, or the same matches, in another workspace. */
 export async function switchTo({ team, creatorId }: OwnOwner): Promise<void> {
   // The remaining requests of an import or a bulk action would act for the other owner.
@@ -52,18 +46,6 @@ export async function switchTo({ team, creatorId }: OwnOwner): Promise<void> {
   toast.set(undefined);
   // A request that names a link is not limited to the selected team.
   for (const name of ['creator', 'page', 'link', 'compare']) setParam(name);
-}
-
-/** Switches, and leaves behind the link, tags, campaigns and other filters of the previous workspace. */
-export async function startIn(owner: OwnOwner): Promise<void> {
-  await switchTo(owner);
-  const { path, params } = route.value;
-  const code = linkCodeAt(path);
-  if (code === undefined) {
-    for (const name of params.keys()) if (!viewParams.has(name)) setParam(name);
-  } else if (owner.creatorId !== undefined && (await lastVersion(code))?.creatorId !== owner.creatorId) {
-    location.assign('#/');
-  }
 }
 
 /** Returns undefined if the link cannot be read. Unlike the link itself, its history is readable after its expiry. */

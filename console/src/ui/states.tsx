@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The empty, loading and error states that all screens share.
 import type { ComponentChildren, VNode } from 'preact';
-import { WithNames } from '../owners/owner-name.tsx';
 import { refreshQueries } from '../state/use-query.ts';
 import type { Query } from '../state/use-query.ts';
 import { errorText } from '../text/error-text.ts';
@@ -9,6 +8,7 @@ import { t } from '../text/language.ts';
 import { Button } from './button.tsx';
 import { Icon } from './icon.tsx';
 import type { IconName } from './icon.tsx';
+import { WithNames } from './with-names.tsx';
 
 interface EmptyProps {
   readonly icon: IconName;

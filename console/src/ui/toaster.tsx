@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { WithNames } from '../owners/owner-name.tsx';
 import { useStore } from '../state/store.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
 import { Button } from './button.tsx';
 import { Icon } from './icon.tsx';
 import { toast } from './toasts.ts';
+import { WithNames } from './with-names.tsx';
 
 const visibleMs = 10_000;
 

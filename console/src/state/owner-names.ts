@@ -2,8 +2,8 @@
 // Turns creator IDs and actors into names. The names of users are fetched in batches, once per page load.
 import { parseOwner } from '@shortlink/client/owner-names.gen.ts';
 import { userPrefix } from '@shortlink/client/user-ids.gen.ts';
-import { api } from '../state/api.ts';
-import { Store, useStore } from '../state/store.ts';
+import { api } from './api.ts';
+import { Store, useStore } from './store.ts';
 
 const idsPerRequest = 100;
 const retryMs = 5000;
