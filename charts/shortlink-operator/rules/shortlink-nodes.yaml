@@ -535,7 +535,7 @@ groups:
       - alert: ShortLinkWorkStopped
         expr: |-
           max by (namespace, shortlink_cluster, reason) (max_over_time(
-            shortlink_node_health_problem{severity!="unknown", reason!~"Superseded|HistoryDiverged|Backup.*|VerificationOverdue|ObjectStoreFailing|CountsDropped|PeersDisconnected|WebhookLagging"}[2m]
+            shortlink_node_health_problem{severity!="unknown", reason!~"Superseded|HistoryDiverged|Backup.*|VerificationOverdue|ObjectStoreFailing|CountsDropped|PeersDisconnected|WebhookLagging|.*IndexFull"}[2m]
           )) > 0
         for: 15m
         labels:
@@ -544,6 +544,15 @@ groups:
           summary: Background work in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} has stopped ({{ $labels.reason }}).
           description: shortlink info shows the affected nodes and the cause.
           runbook_url: RUNBOOKS/ShortLinkWorkStopped.md
+      - alert: ShortLinkIndexFull
+        expr: max by (namespace, shortlink_cluster, reason) (max_over_time(shortlink_node_health_problem{reason=~".*IndexFull"}[2m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: An index of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} has reached its size limit ({{ $labels.reason }}).
+          description: Searches or reports may be incomplete. shortlink info shows the affected nodes and the limit.
+          runbook_url: RUNBOOKS/ShortLinkIndexFull.md
       - alert: ShortLinkHealthUnknown
         expr: max by (namespace, shortlink_cluster, reason) (max_over_time(shortlink_node_health_problem{severity="unknown"}[2m])) > 0
         for: 1h

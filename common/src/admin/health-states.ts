@@ -271,6 +271,20 @@ export const healthStates = {
     meaning: 'In the last day, a webhook has skipped an event that its receiver kept rejecting.',
     todo: 'Make the receiver return 2xx for [events that it does not need](../webhooks.md#rejected-events).',
   },
+  SearchIndexFull: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkIndexFull',
+    meaning: 'A node’s search index has reached its size limit, so searches across all owners omit the oldest links.',
+    todo: '[Enlarge the volume, or raise the limit](../operations/runbooks/ShortLinkIndexFull.md).',
+  },
+  ClickIndexFull: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkIndexFull',
+    meaning: 'A node’s click index has reached its size limit, so reports of many links are slower or incomplete.',
+    todo: 'See `SearchIndexFull`.',
+  },
   NodeUnknown: {
     severity: 'unknown',
     affects: allWork,

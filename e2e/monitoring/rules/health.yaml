@@ -67,3 +67,18 @@ tests:
               summary: 'Recent writes to shard 1 of web/links are not backed up.'
               description: 'The latest checkpoint in the object store is missing or unreadable. Later writes would be lost if all volumes were lost.'
               runbook_url: RUNBOOKS/ShortLinkCheckpointOld.md
+  - name: an index stays full
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_health_problem{namespace="web", shortlink_cluster="links", pod="links-0", reason="SearchIndexFull", severity="warning"}'
+        values: '1x15'
+    alert_rule_test:
+      - { eval_time: 14m, alertname: ShortLinkIndexFull, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: ShortLinkIndexFull
+        exp_alerts:
+          - exp_labels: { namespace: web, shortlink_cluster: links, reason: SearchIndexFull, severity: warning }
+            exp_annotations:
+              summary: 'An index of web/links has reached its size limit (SearchIndexFull).'
+              description: 'Searches or reports may be incomplete. shortlink info shows the affected nodes and the limit.'
+              runbook_url: RUNBOOKS/ShortLinkIndexFull.md

@@ -11,17 +11,21 @@ const automatic = {
   streams: { share: 0.1, maxBytes: 5 * gib },
 };
 
+export interface FreeSpaceLimits {
+  readonly data: Pick<Config['data'], 'minFreeBytes'>;
+  readonly streams: Pick<Config['streams'], 'minFreeBytes'>;
+}
+
 /** Returns which kind of writes must be rejected, or undefined if the free space is sufficient or unknown. */
-export function shortageOf(
-  space: DiskSpace | undefined,
-  {
-    data,
-    streams,
-  }: { readonly data: Pick<Config['data'], 'minFreeBytes'>; readonly streams: Pick<Config['streams'], 'minFreeBytes'> },
-): Shortage | undefined {
+export function shortageOf(space: DiskSpace | undefined, { data, streams }: FreeSpaceLimits): Shortage | undefined {
   if (space === undefined) return undefined;
   if (space.freeBytes < reservedBytes(space, data, automatic.rows)) return 'rows';
   return space.freeBytes < reservedBytes(space, streams, automatic.streams) ? 'streams' : undefined;
+}
+
+/** Returns the free space below which some kind of writes is rejected. */
+export function spaceForWrites(space: DiskSpace, { data, streams }: FreeSpaceLimits): number {
+  return Math.max(reservedBytes(space, data, automatic.rows), spaceForStreams(space, streams));
 }
 
 /** Returns the bytes available for new chunk copies, or Infinity if the free space is unknown. */

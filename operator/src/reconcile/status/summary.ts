@@ -80,6 +80,7 @@ function haltSummary(status: ShortLinkClusterStatus): string | undefined {
 function healthSummary({ problems }: ShortLinkClusterStatus): string {
   if (problems === undefined) return 'Healthy';
   if (problems.includes('CertificateInvalid')) return 'Serving: certificates invalid';
+  if (problems.some((reason) => reason.endsWith('IndexFull'))) return 'Serving: index full';
   return problems.includes('PublicUrlCaptured') ? 'Serving: public URL captured' : 'Serving: health unknown';
 }
 
