@@ -145,6 +145,14 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     },
   },
   {
+    step: 'The disk limits the search index',
+    interfaces: [
+      'charts > shortlink-cluster > values > spec > search > maxLinks > default changed from 2000000 to none',
+      'options > node > search.maxLinks > default changed from 2000000 to 100000000',
+      'resource > v1alpha1 > spec > search > maxLinks > default changed from 2000000 to none',
+    ],
+  },
+  {
     step: '`stream read` prints every message',
     interfaces: ['commands > shortlink > stream read > --limit > default changed from 1000 to 0'],
   },

@@ -1234,8 +1234,7 @@ spec:
                     maxLinks:
                       type: integer
                       format: int32
-                      description: Maximum number of links in the index. Above it, the oldest links are left out and results are marked incomplete.
-                      default: 2000000
+                      description: Maximum number of links in the index, which the volume also limits. Above it, the oldest links are left out. 2000000 counts as unset, because older resources store it as their default.
                       minimum: 1
                       maximum: 100000000
                 events:

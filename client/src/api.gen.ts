@@ -2063,6 +2063,8 @@ export interface CreatorList {
   readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
+  /** Set if one owner has more links than a request can count or rank. The same request continues after this many. */
+  readonly linksRead?: number;
 }
 
 export interface DamagedObject {
@@ -3755,16 +3757,20 @@ export interface ScrubOrder {
 
 export interface SearchPage {
   readonly links: ReadonlyArray<FoundLink>;
-  /** The matches on all pages, if requested. Counting stops at 100000. Beyond search.maxLinks, the total of an owner is omitted if counting takes too long. */
+  /** The matches on all pages, if requested. Counting stops at 100000. If the search index is full, the total of a large owner is omitted until further requests have finished the count. */
   readonly total?: number;
   /** Cursor for the next page; absent on the last page. */
   readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
-  /** True if links may be missing because of search.maxLinks, so that a retry does not help. */
+  /** True if links may be missing because the search index is full, so that a retry does not help. */
   readonly truncated?: boolean;
   /** With truncated, the live links that may be missing were created at or before this time. */
   readonly truncatedAt?: string;
+  /** While the search index is being built, the links that it has. */
+  readonly indexedLinks?: number;
+  /** Set if one owner has more links than a request can count or rank. The same request continues after this many. */
+  readonly linksRead?: number;
   /** Confirms that the filter was applied. */
   readonly unusedSince?: string;
   /** Confirms that parameter. */
@@ -4146,6 +4152,8 @@ export interface TagList {
   readonly nextCursor?: string;
   /** False if the search index is being built, is behind a shard, or has exceeded its size limit. */
   readonly complete: boolean;
+  /** Set if one owner has more links than a request can count or rank. The same request continues after this many. */
+  readonly linksRead?: number;
   /** What to know about the selection, such as that a person’s address has links of its own. */
   readonly warnings?: ReadonlyArray<string>;
 }

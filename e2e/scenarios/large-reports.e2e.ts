@@ -131,5 +131,9 @@ test('beyond search.maxLinks, old links are found by code, owner and tag, also t
   const { exitCode, out, err } = await cli(cluster, 'link', 'search', '--sort', 'oldest', '--limit', '1');
   expect(exitCode).toBe(1);
   expect(out).toContain('tagged');
-  expect(err).toMatch(/created up to \d{4}-.*more links than search.maxLinks/);
+  expect(err).toMatch(/created up to \d{4}-.*the search index is full/);
+  const health = async (): Promise<string> => (await cli(cluster, 'info')).out;
+  await eventually('the health problem', async () =>
+    /SearchIndexFull on node0[^]*search\.maxLinks/.test(await health()),
+  );
 });

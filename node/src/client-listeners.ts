@@ -243,7 +243,8 @@ function prepareSearch(
     removeSearchIndex(dataDirPaths(config.data.dir));
     return undefined;
   }
-  const worker = new SearchWorker(() => ({ config, shares, engine: engine.connect(), coldTier: chunks?.connect() }), {
+  const connect = () => ({ config, shares, engine: engine.connect(), coldTier: chunks?.connect() });
+  const worker = new SearchWorker(config, connect, {
     onFatal,
     onMetrics: (snapshot) => hub.update('search', snapshot),
   });

@@ -69,6 +69,8 @@ describe('node options', () => {
       // The operator omits default values, so a size that is derived from the memory limit may keep its released default.
       // A stored `keepExpiredDays: 0` must stay in the pods' options, which it would not as the field's default.
       if (name === 'links.keepExpiredDays') expect([fallback, spec.default]).toEqual([undefined, 0]);
+      // Existing resources store a former default, which must not keep limiting their index.
+      else if (name === 'search.maxLinks') expect([fallback, schema.default]).toEqual([2_000_000, undefined]);
       // The default depends on `spec.oidc`, so the operator derives it.
       else if (name === 'auth.invitations') expect(fallback).toBeUndefined();
       else if (spec.derived?.includes('node.memoryBytes') !== true) expect(fallback).toEqual(spec.default);

@@ -30,7 +30,13 @@ const complete = z
 const truncated = z
   .boolean()
   .optional()
-  .describe('True if links may be missing because of search.maxLinks, so that a retry does not help.');
+  .describe('True if links may be missing because the search index is full, so that a retry does not help.');
+
+const linksRead = natural
+  .optional()
+  .describe(
+    'Set if one owner has more links than a request can count or rank. The same request continues after this many.',
+  );
 
 const clicks = natural.optional();
 
@@ -119,7 +125,7 @@ export const searchOperations = {
           total: natural
             .optional()
             .describe(
-              `The matches on all pages, if requested. Counting stops at ${limits.searchMaxTotal}. Beyond search.maxLinks, the total of an owner is omitted if counting takes too long.`,
+              `The matches on all pages, if requested. Counting stops at ${limits.searchMaxTotal}. If the search index is full, the total of a large owner is omitted until further requests have finished the count.`,
             ),
           nextCursor,
           complete,
@@ -127,6 +133,8 @@ export const searchOperations = {
           truncatedAt: timestamp
             .optional()
             .describe('With truncated, the live links that may be missing were created at or before this time.'),
+          indexedLinks: natural.optional().describe('While the search index is being built, the links that it has.'),
+          linksRead,
           unusedSince: timestamp.optional().describe('Confirms that the filter was applied.'),
           omitNew: z.boolean().optional().describe('Confirms that parameter.'),
           unusedCaveat: z
@@ -150,7 +158,12 @@ export const searchOperations = {
       status: 200,
       description: 'The creators with the most links first.',
       schema: z
-        .object({ creators: z.array(z.object({ creatorId: z.string(), count: positive })), nextCursor, complete })
+        .object({
+          creators: z.array(z.object({ creatorId: z.string(), count: positive })),
+          nextCursor,
+          complete,
+          linksRead,
+        })
         .meta({ id: 'CreatorList' }),
     },
   }),
@@ -182,6 +195,7 @@ export const searchOperations = {
           ),
           nextCursor,
           complete,
+          linksRead,
           warnings: filterWarnings,
         })
         .meta({ id: 'TagList' }),

@@ -56,7 +56,7 @@ export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>
     const page = await findLinks({ ...filter, limit: pageMax, cursor });
     if (page.truncated)
       throw new Error(
-        'the search index lacks older links, so not all matches are known; filter by owner, or ask an administrator to raise search.maxLinks',
+        'the search index lacks older links, so not all matches are known; filter by owner, or ask an administrator to enlarge it',
       );
     if (!page.complete)
       throw new Error(

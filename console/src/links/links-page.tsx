@@ -13,7 +13,7 @@ import { route } from '../state/route.ts';
 import { canEdit } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { OtherOwnersHint } from '../teams/switch-offers.tsx';
-import { formatDate } from '../text/format.ts';
+import { formatDate, formatNumber } from '../text/format.ts';
 import { Icon } from '../ui/icon.tsx';
 import { PageHeader } from '../ui/layout.tsx';
 import { Menu } from '../ui/menu.tsx';
@@ -31,7 +31,11 @@ import { usePages } from './use-pages.tsx';
 const details = { includeClicks: true, includeLastClick: true, includeTotal: true };
 const unusedText =
   'Links that were requested, created or changed in this period are not listed, nor are scheduled links.';
-const incompleteText = 'The search index is incomplete, so some links may not be listed.';
+
+function incompleteText({ indexedLinks, linksRead = indexedLinks }: Partial<Api.SearchPage>): string {
+  const progress = linksRead === undefined ? '' : ` ${formatNumber(linksRead)} links have been read so far.`;
+  return `The search index is incomplete, so some links may not be listed.${progress}`;
+}
 
 function truncatedText(at: string | undefined): string {
   const links = at === undefined ? 'older links' : `links created up to ${formatDate(at)}`;
@@ -64,7 +68,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
       {canEdit() && <AttentionCard />}
       {!(hasNoLinks && query.data?.complete) && <Filters user={user} domains={domains} />}
       <Loaded query={query} subject="links">
-        {({ links, total, complete, truncated, truncatedAt, unusedCaveat, warnings, isFiltered }) => (
+        {({ links, total, complete, truncated, truncatedAt, unusedCaveat, warnings, isFiltered, ...progress }) => (
           <div class="stack" aria-busy={query.isLoading}>
             {unusedSince && !selection.isStale && <small>{unusedText}</small>}
             {unusedCaveat && (
@@ -73,7 +77,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
               </Notice>
             )}
             {!complete && (truncated || !unusedCaveat) && (
-              <Notice tone="warn">{truncated ? truncatedText(truncatedAt) : incompleteText}</Notice>
+              <Notice tone="warn">{truncated ? truncatedText(truncatedAt) : incompleteText(progress)}</Notice>
             )}
             {warnings && <Notice tone="warn">Note: {warnings.join('; ')}.</Notice>}
             {links.length === 0 && <OtherOwnersHint />}

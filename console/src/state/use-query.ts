@@ -48,6 +48,8 @@ export function useQuery<T>(
       try {
         const data = await load({ signal });
         delayMs = Math.min(pollMaxMs, Math.max(pollMs, (performance.now() - startMs) / pollShare));
+        // The next request continues a count that the node has paused.
+        if (data instanceof Object && 'linksRead' in data) delayMs = 0;
         if (signal.aborted) return;
         setResult({ key, data });
       } catch (error) {

@@ -19,10 +19,10 @@ export const searchOptions = {
   'search.maxLinks': {
     field: 'spec.search.maxLinks',
     kind: 'int',
-    default: 2_000_000,
+    default: 100_000_000,
     min: 1,
     max: 100_000_000,
     unit: 'links',
-    help: 'Maximum number of links in the search index. Above it, the oldest links are left out, starting with those that have no tag or UTM value. Changing it rebuilds the index.',
+    help: 'Maximum number of links in the search index, which is also limited to half of the volume. Above either limit, the oldest links are left out, starting with those that have no tag or UTM value.',
   },
 } as const satisfies NodeOptionTable;

@@ -113,14 +113,20 @@ export interface IndexUpdate {
   readonly removedCodes: readonly string[];
 }
 
+export type IndexLimit = 'maxLinks' | 'disk';
+
 /** After `update` or `commit` has thrown, the index must be closed. */
 export interface SearchIndex {
   /** The number of live links. */
   readonly linkCount: number;
   /** True once old links were evicted to stay within the size limit. */
   readonly isTruncated: boolean;
-  /** True while removed links, which have the same size limit, are being evicted. */
+  /** True once removed links were evicted. */
   readonly isTrashFull: boolean;
+  /** The limit because of which the index lacks live or removed links, if it does. */
+  readonly limitReached: IndexLimit | undefined;
+  /** If evicted links would now fit, forgets the progress of all shards and returns true. Their feeds must then restart. */
+  rescanIfRoom(): boolean;
   /** Returns the creation time of the newest evicted live link, or of the newest with a tag or UTM value. */
   evictedUntilMs(labelledOnly: boolean): number | undefined;
   progress(shard: ShardId): ShardProgress | undefined;

@@ -11,10 +11,10 @@ export const searchMetrics = {
   shortlink_node_search_index_complete: {
     type: 'gauge',
     merge: 'max',
-    help: '0 while the search index is being built, cannot read a shard, lacks disk space or has exceeded search.maxLinks; otherwise 1. Absent until the first search.',
+    help: '0 while the search index is being built, cannot read a shard, lacks disk space or has exceeded its size limit; otherwise 1. Absent until the first search.',
   },
   shortlink_node_search_index_discards_total: {
     type: 'counter',
-    help: 'Times the search index was deleted because it was damaged, incompatible or not writable.',
+    help: 'Times the search index was deleted because it was damaged, incompatible or not writable, or to free disk space.',
   },
 } as const satisfies MetricTable;

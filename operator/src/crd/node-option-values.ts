@@ -21,6 +21,7 @@ const pathStyles: Readonly<Record<string, string>> = { Auto: 'auto', Always: 'tr
 export const nodeDefaults: Readonly<Partial<Record<string, unknown>>> = {
   'spec.shutdown.lameDuck': '2s',
   'spec.backup.interval': '24h',
+  'spec.search.maxLinks': 2_000_000,
 };
 
 /**

@@ -944,7 +944,6 @@ export const shortLinkClusterSchema: Schema = {
             "maxLinks": {
               "type": "integer",
               "format": "int32",
-              "default": 2000000,
               "minimum": 1,
               "maximum": 100000000
             }

@@ -685,9 +685,10 @@ export interface SearchSpec {
   /** Pods that keep an index. Other pods forward searches to them. If empty, every pod keeps its own. */
   readonly nodes: readonly string[];
   /**
-   * Maximum number of links in the index. Above it, the oldest links are left out and results are marked incomplete.
+   * Maximum number of links in the index, which the volume also limits. Above it, the oldest links are left out.
+   * 2000000 counts as unset, because older resources store it as their default.
    */
-  readonly maxLinks: number;
+  readonly maxLinks?: number;
 }
 
 /** The audit log. */

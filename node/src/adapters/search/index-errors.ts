@@ -9,8 +9,8 @@ export class ForeignIndexError extends Error {
 const corruptionCodes = new Set([11, 26]);
 
 /**
- * Returns true if `error` means that the index file is corrupt, or was built for a different cluster, schema or size
- * limit. After other failures, such as a full disk, the file is still usable.
+ * Returns true if `error` means that the index file is corrupt, or was built for a different cluster or schema, or
+ * exceeds its size limit. After other failures, such as a full disk, the file is still usable.
  */
 export function isUnusableIndex(error: unknown): boolean {
   if (error instanceof ForeignIndexError) return true;

@@ -47,6 +47,7 @@ export function hasStatus(wanted: readonly LinkStatus[] = liveStatuses): string 
   return `status IN (${names.join()})`;
 }
 
+/** The file's `user_version` is 1 if removed links have been evicted. */
 export const schema: string = `
   CREATE TABLE meta (
     identity TEXT NOT NULL, link_count INTEGER NOT NULL, removed_count INTEGER NOT NULL,

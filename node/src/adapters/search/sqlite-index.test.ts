@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
@@ -222,6 +222,67 @@ test('links and indexing progress are committed atomically', () => {
   expect(() => new SqliteIndex(file, 'test', 1)).toThrow('not a database');
 });
 
+function fill(index: SqliteIndex, first: number, count: number): void {
+  for (let start = first; start < first + count; start += 50)
+    put(
+      index,
+      Array.from({ length: 50 }, (_, i) => link(start + i, { notes: `issue ${start + i}` })),
+    );
+  index.commit();
+}
+
+test('an index stops growing at its disk budget, and keeps the newest links', () => {
+  const file = temporaryFile();
+  const maxBytes = 400_000;
+  const index = new SqliteIndex(file, 'test', 1e8, { budget: () => ({ maxBytes, isLogFull: false }) });
+  fill(index, 0, 4000);
+  expect([index.limitReached, index.rescanIfRoom(), codes(index)[0]]).toEqual(['disk', false, 'c3999']);
+  expect(index.linkCount).toBeGreaterThan(500);
+  index.close();
+  expect(statSync(file).size).toBeLessThan(1.5 * maxBytes);
+});
+
+test('an index that exceeds its budget when it is opened keeps its size', () => {
+  const file = temporaryFile();
+  const first = new SqliteIndex(file, 'test', 2_000_000);
+  fill(first, 0, 1000);
+  first.close();
+  const second = new SqliteIndex(file, 'test', 1e8, { budget: () => ({ maxBytes: 1, isLogFull: false }) });
+  onTestFinished(() => second.close());
+  expect([second.linkCount, second.progress(1)?.logIndex]).toEqual([1000, 1]);
+  fill(second, 1000, 50);
+  expect(second.linkCount).toBeGreaterThan(900);
+});
+
+test.each(['active', 'deleted'] as const)('a higher limit makes an index scan for its evicted %s links', (status) => {
+  const file = temporaryFile();
+  const stateWith = (maxLinks: number, links: readonly IndexedLink[] = []) => {
+    const index = new SqliteIndex(file, 'test', maxLinks);
+    if (links.length > 0) put(index, links);
+    index.commit();
+    const state = [codes(index, { statuses: [status] }).length, index.limitReached, index.progress(1)?.logIndex];
+    index.close();
+    return state;
+  };
+  const links = [1, 2, 3].map((n) => link(n, { status }));
+  expect(stateWith(2, links)).toEqual([2, 'maxLinks', 1]);
+  expect(stateWith(2)).toEqual([2, 'maxLinks', 1]);
+  expect(stateWith(3)).toEqual([2, undefined, undefined]);
+  expect(stateWith(3, links)).toEqual([3, undefined, 1]);
+  expect(() => stateWith(2)).toThrow('more than 2 links');
+});
+
+test('an update commits and empties a log that has become too large', () => {
+  const file = temporaryFile();
+  const first = new SqliteIndex(file, 'test', 10, { budget: () => ({ maxBytes: Infinity, isLogFull: true }) });
+  put(first, [link(1)]);
+  expect(statSync(`${file}-wal`).size).toBe(0);
+  first.close();
+  const second = new SqliteIndex(file, 'test', 10);
+  onTestFinished(() => second.close());
+  expect(codes(second)).toEqual(['c1']);
+});
+
 test('links of one millisecond are all found and counted, although they arrive in several updates', () => {
   const links = [1, 2, 3, 4, 5].map((n) => link(n, { createdAtMs: startMs, tags: ['print'] }));
   const index = indexOf(links.slice(0, 2));
@@ -233,7 +294,7 @@ test('links of one millisecond are all found and counted, although they arrive i
 
 test('a scan keeps more changed pages in memory, but only until the next commit', () => {
   const file = temporaryFile();
-  const index = new SqliteIndex(file, 'test', 1000, 64 * 2 ** 20);
+  const index = new SqliteIndex(file, 'test', 1000, { scanCacheBytes: 64 * 2 ** 20 });
   onTestFinished(() => index.close());
   const largeLinks = (first: number): IndexedLink[] =>
     Array.from({ length: 300 }, (_, i) => link(first + i, { notes: 'x'.repeat(20_000) }));

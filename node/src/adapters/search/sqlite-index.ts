@@ -6,10 +6,12 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import { originalCreationMs } from '@shortlink/common/links/link-origin.ts';
 import { isLive } from '@shortlink/common/links/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
+import type { IndexBudget } from '../../ports/index-budget.ts';
 import type {
   RoutingRange,
   CreatorCount,
   IndexedLink,
+  IndexLimit,
   IndexUpdate,
   LinkClicks,
   LinkFilter,
@@ -75,29 +77,52 @@ const inRange = "code >= coalesce(CAST(? AS TEXT), '') AND code < CAST(? AS TEXT
 
 const beforeAllTags: TagCount = { tag: '', count: Infinity, clicks: Infinity };
 
+/** An index that lacks links scans for them once it uses less than this share of each limit. */
+const rescanBelowShare = 2 / 3;
+/** The rest of the disk budget is for the terms of evicted links, which FTS5 keeps until it merges their segments. */
+const filledShare = 3 / 4;
+const limitInIdentity = /at most (\d+) links/;
+
+export interface IndexResources {
+  readonly scanCacheBytes?: number;
+  readonly budget?: () => Omit<IndexBudget, 'mustGiveWay'>;
+}
+
 export class SqliteIndex implements SearchIndex {
   linkCount: number;
+  isTrashFull: boolean;
   readonly #db: DatabaseSync;
   readonly #maxLinks: number;
   readonly #scanCacheBytes: number;
+  readonly #budget: NonNullable<IndexResources['budget']>;
   readonly #statements = new Map<string, StatementSync>();
   #removedCount: number;
+  /** The size of an index that was not full when it was opened. A smaller budget evicts none of its links. */
+  readonly #inheritedBytes: number = 0;
+  /** The number of live and removed links that fit on the disk, once the index has become full. */
+  #fittingLinks: number | undefined;
+  #addedSinceMerge = 0;
   /** The creation time of the newest evicted link of each kind. A labelled link has a tag or a UTM value. */
   readonly #evictedMs: Record<'plain' | 'labelled', number | undefined>;
 
-  /** @throws Error if the file is damaged, or was built with a different `source`, `maxLinks` or schema version */
-  constructor(file: string, source: string, maxLinks: number, scanCacheBytes: number = cacheBytes) {
+  /** @throws Error if the file is damaged, or has more than `maxLinks` links, or has another `source` or schema version */
+  constructor(file: string, source: string, maxLinks: number, resources: IndexResources = {}) {
     this.#db = new DatabaseSync(file);
     this.#maxLinks = maxLinks;
-    this.#scanCacheBytes = scanCacheBytes;
+    this.#scanCacheBytes = resources.scanCacheBytes ?? cacheBytes;
+    this.#budget = resources.budget ?? (() => ({ maxBytes: Infinity, isLogFull: false }));
     try {
-      const meta = this.#initialize(`schema ${schemaVersion}, at most ${maxLinks} links, ${source}`);
+      const identity = `schema ${schemaVersion}, at most ${maxLinks} links, ${source}`;
+      const meta = this.#initialize(identity);
       this.linkCount = Number(meta['link_count']);
       this.#removedCount = Number(meta['removed_count']);
       this.#evictedMs = {
         plain: optionalNumber(meta['plain_evicted_ms']),
         labelled: optionalNumber(meta['labelled_evicted_ms']),
       };
+      this.isTrashFull = this.#pragma('user_version') === 1;
+      if (meta['identity'] !== identity) this.#changeLimit(String(meta['identity']), identity);
+      if (this.limitReached === undefined) this.#inheritedBytes = this.#usedBytes();
     } catch (error) {
       this.#db.close();
       throw error;
@@ -113,8 +138,16 @@ export class SqliteIndex implements SearchIndex {
     return labelledOnly || plain === undefined ? labelled : Math.max(plain, labelled ?? 0);
   }
 
-  get isTrashFull(): boolean {
-    return this.#removedCount >= this.#maxLinks;
+  get limitReached(): IndexLimit | undefined {
+    if (!this.isTruncated && !this.isTrashFull) return undefined;
+    const { maxLinks, disk } = this.#usedShares();
+    return maxLinks >= disk ? 'maxLinks' : 'disk';
+  }
+
+  rescanIfRoom(): boolean {
+    const hasRoom = this.limitReached !== undefined && this.#usedShares()[this.limitReached] < rescanBelowShare;
+    if (hasRoom) this.#forgetEvictions();
+    return hasRoom;
   }
 
   progress(shard: ShardId): ShardProgress | undefined {
@@ -149,11 +182,17 @@ export class SqliteIndex implements SearchIndex {
     }
     // Delete rows in ID order, because FTS5 starts a new segment whenever a row ID is lower than the previous one.
     for (const row of outdated.sort((a, b) => Number(idOf(a) - idOf(b)))) this.#delete(row);
-    this.#insert(entries.filter(({ link }) => !unchanged.has(link.code)));
+    const added = entries.filter(({ link }) => !unchanged.has(link.code));
+    this.#insert(added);
     for (const code of removedCodes) this.#sql(deleteClicks).run(code);
-    this.#evict();
+    const budget = added.length === 0 ? undefined : this.#budget();
+    this.#evict(budget === undefined ? this.#maxLinks : this.#capacity(added.length, budget.maxBytes));
+    if (this.#fittingLinks !== undefined) this.#mergeTerms(added.length);
     const { logIndex, checksum = null, scanAfter = null } = progress;
     this.#sql('REPLACE INTO shards VALUES (?, ?, ?, ?)').run(shard, logIndex, checksum, scanAfter);
+    if (budget?.isLogFull !== true) return;
+    this.commit();
+    this.#db.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   }
 
   commit(): void {
@@ -164,7 +203,7 @@ export class SqliteIndex implements SearchIndex {
       this.#evictedMs.plain ?? null,
       this.#evictedMs.labelled ?? null,
     );
-    this.#db.exec(`COMMIT; ${setCacheSize(cacheBytes)}`);
+    this.#db.exec(`PRAGMA user_version = ${Number(this.isTrashFull)}; COMMIT; ${setCacheSize(cacheBytes)}`);
   }
 
   codesIn({ gte, lt = afterAllCodes }: RoutingRange): readonly string[] {
@@ -296,8 +335,76 @@ export class SqliteIndex implements SearchIndex {
     }
     const hasMeta = this.#sql("SELECT 1 FROM sqlite_schema WHERE name = 'meta'").get() !== undefined;
     const meta = hasMeta ? this.#sql('SELECT * FROM meta').get() : undefined;
-    if (meta?.['identity'] === identity) return meta;
+    const withoutLimit = (text: unknown): string => String(text).replace(limitInIdentity, '');
+    if (meta !== undefined && withoutLimit(meta['identity']) === withoutLimit(identity)) return meta;
     throw new ForeignIndexError(`the index was built for "${String(meta?.['identity'])}", expected "${identity}"`);
+  }
+
+  #changeLimit(formerIdentity: string, identity: string): void {
+    if (Math.max(this.linkCount, this.#removedCount) > this.#maxLinks)
+      throw new ForeignIndexError(`the index has more than ${this.#maxLinks} links`);
+    const formerLimit = Number(limitInIdentity.exec(formerIdentity)?.[1]);
+    this.isTrashFull ||= this.#removedCount >= formerLimit;
+    this.#db.exec('BEGIN');
+    this.#sql('UPDATE meta SET identity = ?').run(identity);
+    if (this.#maxLinks > formerLimit && this.limitReached !== undefined) this.#forgetEvictions();
+  }
+
+  /** The existing entries stay searchable during the scan that follows. */
+  #forgetEvictions(): void {
+    if (!this.#db.isTransaction) this.#db.exec('BEGIN');
+    this.#db.exec('DELETE FROM shards');
+    this.#evictedMs.plain = undefined;
+    this.#evictedMs.labelled = undefined;
+    this.isTrashFull = false;
+    this.#fittingLinks = undefined;
+    this.commit();
+  }
+
+  #usedShares(): Readonly<Record<IndexLimit, number>> {
+    const maxLinks = Math.max(this.linkCount, this.#removedCount) / this.#maxLinks;
+    return { maxLinks, disk: this.#usedBytes() / this.#fullBytes(this.#budget().maxBytes) };
+  }
+
+  /** The size at which the index counts as full. */
+  #fullBytes(maxBytes: number): number {
+    return Math.max(this.#inheritedBytes, filledShare * maxBytes);
+  }
+
+  /**
+   * Returns how many live links, and how many removed ones, the index may keep after an update. An eviction frees its
+   * space only at a later merge, so a full index keeps its number of links, instead of evicting until it is smaller.
+   */
+  #capacity(added: number, maxBytes: number): number {
+    const usedBytes = this.#usedBytes();
+    if (usedBytes > this.#fullBytes(maxBytes)) this.#fittingLinks ??= this.linkCount + this.#removedCount;
+    // The budget can rise again before any link has been evicted.
+    else if (!this.isTruncated && !this.isTrashFull) this.#fittingLinks = undefined;
+    if (this.#fittingLinks === undefined) return this.#maxLinks;
+    // Newer links can be larger than those that they replace.
+    if (usedBytes > this.#fullBytes(maxBytes) / filledShare) this.#fittingLinks -= added / 10;
+    const ofLargerKind = this.#fittingLinks - Math.min(this.linkCount, this.#removedCount, this.#fittingLinks / 2);
+    return Math.max(1, Math.min(this.#maxLinks, Math.ceil(ofLargerKind)));
+  }
+
+  /**
+   * FTS5 drops the terms of deleted links only in a merge of all segments, which it rarely does by itself. A negative
+   * number of pages starts such a merge, and a positive one continues it.
+   */
+  #mergeTerms(added: number): void {
+    if (added === 0) return;
+    this.#addedSinceMerge += added;
+    const isDue = this.#addedSinceMerge >= (this.linkCount + this.#removedCount) / 10;
+    if (isDue) this.#addedSinceMerge = 0;
+    this.#db.exec(`INSERT INTO postings (postings, rank) VALUES ('merge', ${isDue ? -added : added})`);
+  }
+
+  #usedBytes(): number {
+    return (this.#pragma('page_count') - this.#pragma('freelist_count')) * this.#pragma('page_size');
+  }
+
+  #pragma(name: string): number {
+    return Number(this.#sql(`PRAGMA ${name}`).get()?.[name]);
   }
 
   #rowsOf(codes: readonly string[]): Row[] {
@@ -400,14 +507,17 @@ export class SqliteIndex implements SearchIndex {
 
   /**
    * Plain links go first, so that the results for tags and campaigns stay complete. Once that is impossible, the oldest
-   * links go. Removed links have their own limit, so that they never displace live ones.
+   * links go. Removed links are counted separately, so that they never take more than half of the index.
    */
-  #evict(): void {
+  #evict(capacity: number): void {
     const plain = `id >= ${BigInt(this.#evictedMs.plain ?? 0) << BigInt(sequenceBits)} AND NOT is_labelled`;
     if (this.#evictedMs.labelled === undefined)
-      this.#evictExcess(this.linkCount, `WHERE ${plain} AND NOT ${isRemoved} ORDER BY id`);
-    this.#evictExcess(this.linkCount, `WHERE NOT ${isRemoved} ORDER BY id`);
-    this.#evictExcess(this.#removedCount, `INDEXED BY removed WHERE ${isRemoved} ORDER BY until_ms NULLS LAST`);
+      this.#evictExcess(this.linkCount - capacity, `WHERE ${plain} AND NOT ${isRemoved} ORDER BY id`);
+    this.#evictExcess(this.linkCount - capacity, `WHERE NOT ${isRemoved} ORDER BY id`);
+    this.#evictExcess(
+      this.#removedCount - capacity,
+      `INDEXED BY removed WHERE ${isRemoved} ORDER BY until_ms NULLS LAST`,
+    );
   }
 
   #isEvicted(link: IndexedLink): boolean {
@@ -415,15 +525,16 @@ export class SqliteIndex implements SearchIndex {
     return originalCreationMs(link) < (this.#evictedMs[isLabelled(link) ? 'labelled' : 'plain'] ?? 0);
   }
 
-  #evictExcess(count: number, rows: string): void {
-    if (count <= this.#maxLinks) return;
+  #evictExcess(excess: number, rows: string): void {
+    if (excess <= 0) return;
     const statement = this.#db.prepare(`SELECT * FROM links ${rows} LIMIT ?`);
     statement.setReadBigInts(true);
-    for (const row of statement.all(count - this.#maxLinks)) {
+    for (const row of statement.all(excess)) {
       this.#delete(row);
       this.#sql(deleteClicks).run(codeOf(row));
       const kind = row['is_labelled'] === 1n ? 'labelled' : 'plain';
       if (isLive(row['status'] as LinkStatus)) this.#evictedMs[kind] = createdMsOf(row);
+      else this.isTrashFull = true;
     }
   }
 

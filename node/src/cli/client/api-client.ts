@@ -70,7 +70,7 @@ export function queryClientOf(api: Api, io: Io): Methods {
   const printed = new Set<string>();
   return apiMethods(async (request) => {
     const send = async (): Promise<Completeness> => (await sendRequest(api, request)) as Completeness;
-    const body: unknown = await (request.method === 'GET' ? awaitWhole(send, api.timeoutMs) : send());
+    const body: unknown = await (request.method === 'GET' ? awaitWhole(send, api.timeoutMs, io) : send());
     const all = isRecord(body) && Array.isArray(body['warnings']) ? body['warnings'].map(String) : [];
     printWarnings(io, { warnings: all.filter((warning) => !printed.has(warning)) });
     for (const warning of all) printed.add(warning);

@@ -148,7 +148,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
   };
   return hidingDomains(services, {
     ...linkHandlers(services, shortUrls, localUrls),
-    ...linkHistoryHandlers(services.links, services.owners, shortUrls),
+    ...linkHistoryHandlers(services, shortUrls),
     ...linkControlHandlers(services, shortUrls),
     ...teamHandlers(services),
     ...eventHandlers(services.events, services),

@@ -2,6 +2,7 @@
 // Runs the thread that maintains and queries the search index.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import { isUnusableIndex } from '../../adapters/search/index-errors.ts';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
 import { dataDirPaths, removeSearchIndex } from '../../adapters/system/data-dir.ts';
@@ -10,11 +11,13 @@ import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { memorySizes } from '../../config/memory-budget.ts';
 import { serveCalls } from '../../engine/client/calls.ts';
-import type { SearchStorage } from '../../ports/search-index.ts';
+import type { IndexLimit, SearchStorage } from '../../ports/search-index.ts';
 import { retentionOf } from '../../services/links/fields/link-retention.ts';
 import { Indexer } from '../../services/links/search/indexer.ts';
+import { ProblemReporter } from '../health/problem-reporter.ts';
 import { connectShards } from '../shared/connect-shards.ts';
 import { shortageOf } from '../shared/disk-shortage.ts';
+import { measureIndexBudget } from '../shared/index-budget.ts';
 import type { SearchThreadData } from '../shared/messages.ts';
 import { atOnce, portChannel } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
@@ -24,12 +27,18 @@ const { config, shares, queries } = root.data;
 const { parts, metrics, logger } = root;
 const reportIntervalMs = 1000;
 const paths = dataDirPaths(config.data.dir);
+const budget = () => measureIndexBudget('search', config);
+
+const limitTexts: Readonly<Record<IndexLimit, string>> = {
+  maxLinks: `the search index has reached search.maxLinks (${config.search.maxLinks}); raise or remove that option`,
+  disk: 'the search index has used all the disk space that it may; enlarge the volume, or free space on it',
+};
 
 const storage: SearchStorage = {
   open: (source) => {
     mkdirSync(paths.search, { recursive: true, mode: 0o700 });
-    const { searchScanBytes } = memorySizes(config);
-    return new SqliteIndex(join(paths.search, 'index.db'), source, config.search.maxLinks, searchScanBytes);
+    const resources = { scanCacheBytes: memorySizes(config).searchScanBytes, budget };
+    return new SqliteIndex(join(paths.search, 'index.db'), source, config.search.maxLinks, resources);
   },
   isUnusable: isUnusableIndex,
   remove: () => {
@@ -56,6 +65,16 @@ root.run(async () => {
   const retention = retentionOf(config.links);
   const indexer = new Indexer({ ...retention, shards, clock: systemClock, timers: systemTimers, storage, onFailure });
   parts.defer(() => indexer.stop());
+  const problems = new ProblemReporter('search', engine);
+  problems.watch(() => problemIf('SearchIndexFull', indexer.limitReached && limitTexts[indexer.limitReached]));
+  parts.defer(() => problems.stop());
+  const spaceCheck = setInterval(() => {
+    if (!budget().mustGiveWay) return;
+    logger.warn('the disk is almost full, so the search index is deleted and rebuilt with fewer links');
+    metrics.add('shortlink_node_search_index_discards_total', 1);
+    indexer.giveWay();
+  }, reportIntervalMs);
+  parts.defer(() => clearInterval(spaceCheck));
   root.reportMetrics(reportIntervalMs, () => {
     metrics.set('shortlink_node_search_index_links', indexer.linkCount);
     metrics.set('shortlink_node_search_index_complete', Number(indexer.isComplete));

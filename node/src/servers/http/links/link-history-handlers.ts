@@ -6,6 +6,7 @@ import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
 import type { Purged } from '../../../services/links/retention/purge-link.ts';
+import type { SearchService } from '../../../services/links/search/search.ts';
 import type { Owners } from '../../../services/people/owners.ts';
 import type { Handlers } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
@@ -13,8 +14,7 @@ import { linkJson } from './link-json.ts';
 const dayMs = 86_400_000;
 
 export function linkHistoryHandlers(
-  links: LinksService,
-  owners: Owners,
+  { links, owners, search }: { readonly links: LinksService; readonly owners: Owners; readonly search: SearchService },
   shortUrls: ShortUrls,
 ): Handlers<typeof linkHistoryOperations> {
   const keptUntil = (latest: LinkVersion | undefined): string | undefined => {
@@ -61,7 +61,7 @@ export function linkHistoryHandlers(
       return { keepDays: keepMs === undefined ? undefined : keepMs / dayMs };
     },
     listTrash: async (query, { options }) => {
-      const { removals, cursor } = await links.trash(query, options);
+      const { removals, cursor } = await search.fillTrashPage(await links.trash(query, options), query, options);
       return {
         links: removals.map((removal) => ({
           ...linkJson(removal.link, shortUrls),

@@ -95,7 +95,8 @@ async function readRound(
   return { removals, next };
 }
 
-function positionOf(cursor: string): Uint8Array {
+/** @throws ServiceError invalid */
+export function positionOf(cursor: string): Uint8Array {
   const position = fromBase64Url(cursor) ?? emptyBytes;
   if (position[0] === 0 && position.length >= timeBytes && position.length <= timeBytes + limits.codeMaxBytes)
     return position;

@@ -48,6 +48,11 @@ export class FeedRunner {
     return this.#feed.isScanning;
   }
 
+  /** True while a scan advances. */
+  get isBuilding(): boolean {
+    return this.#feed.isScanning && !this.#isStalled;
+  }
+
   /** False during a scan, and while the shard is unavailable or the disk is full. */
   get isFollowing(): boolean {
     return !this.#feed.isScanning && !this.#isStalled;

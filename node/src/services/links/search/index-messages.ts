@@ -58,6 +58,10 @@ export interface IndexResponse {
   /** Set if the size limit makes the result incomplete, so that waiting does not help. */
   readonly truncated?: boolean | undefined;
   readonly truncatedAtMs?: number | undefined;
+  /** The number of links in the index, if it is being built. */
+  readonly indexedLinks?: number | undefined;
+  /** Set if an owner's links are being read from the shards, which the same request continues. */
+  readonly linksRead?: number | undefined;
 }
 
 export const isHit: Shape<SearchHit> = hasFields<SearchHit>({
@@ -122,6 +126,8 @@ export const isIndexResponse: Shape<IndexResponse> = hasFields<IndexResponse>({
   complete: isFlag,
   truncated: isOptional(isFlag),
   truncatedAtMs: isOptional(isCount),
+  indexedLinks: isOptional(isCount),
+  linksRead: isOptional(isCount),
 });
 
 export function encodeIndexMessage(message: IndexRequest | IndexResponse | TagCount): Uint8Array {

@@ -5,7 +5,7 @@ import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { CancelTimer, Timers } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
-import type { SearchEndpoint, SearchIndex, SearchStorage } from '../../../ports/search-index.ts';
+import type { IndexLimit, SearchEndpoint, SearchIndex, SearchStorage } from '../../../ports/search-index.ts';
 import type { ReadOptions } from '../../../ports/shards.ts';
 import { retryMoved } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
@@ -45,6 +45,7 @@ export class Indexer {
   #open: OpenIndex | undefined;
   #rankings: Partial<Record<RankingKind, ClickRanking>> = {};
   #cancelCommit: CancelTimer | undefined;
+  #limitReached: IndexLimit | undefined;
   #isStopped = false;
 
   constructor(dependencies: IndexerDependencies) {
@@ -58,6 +59,15 @@ export class Indexer {
   get isComplete(): boolean {
     const open = this.#open;
     return open?.index.isTruncated === false && [...open.runners.values()].every((runner) => runner.isFollowing);
+  }
+
+  get limitReached(): IndexLimit | undefined {
+    return this.#limitReached;
+  }
+
+  /** Deletes the index to release its disk space. If it was in use, a smaller one is built. */
+  giveWay(): void {
+    this.#reopen(() => this.#dependencies.storage.remove());
   }
 
   readonly query: SearchEndpoint = async (bytes, timeoutMs) => {
@@ -105,7 +115,8 @@ export class Indexer {
     try {
       if (evicted instanceof ServiceError) return { ...resultsOf(index, request), complete: false };
       const results = resultsWith(open, request, evicted);
-      return { ...results, complete: caughtUp.every(Boolean) && results.truncated === undefined };
+      const indexedLinks = [...runners.values()].some((runner) => runner.isBuilding) ? index.linkCount : undefined;
+      return { ...results, indexedLinks, complete: caughtUp.every(Boolean) && results.truncated === undefined };
     } catch (error) {
       // A query that changes nothing is no reason to close the index. A failed write may undo earlier updates.
       if (evicted !== undefined || this.#dependencies.storage.isUnusable(error)) this.#fail(error);
@@ -134,6 +145,13 @@ export class Indexer {
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  #reopen(whileClosed: () => void): void {
+    const map = this.#open && this.#dependencies.shards.map();
+    this.#close();
+    whileClosed();
+    this.#write((open) => this.#followShards(open), map);
   }
 
   #start(map: ClusterMap): OpenIndex {
@@ -168,12 +186,15 @@ export class Indexer {
 
   #scheduleCommit(uncommittedMs = commitIntervalMs): void {
     this.#cancelCommit = this.#dependencies.timers.after(commitIntervalMs, () => {
-      const isScanning = [...(this.#open?.runners.values() ?? [])].some((runner) => runner.isScanning);
-      const isDue = !isScanning || uncommittedMs >= scanCommitIntervalMs;
+      const isBuilding = this.#open !== undefined && isScanning(this.#open);
+      const isDue = !isBuilding || uncommittedMs >= scanCommitIntervalMs;
       this.#scheduleCommit((isDue ? 0 : uncommittedMs) + commitIntervalMs);
       this.#write((open) => {
         if (isDue) open.index.commit();
-        this.#followShards(open);
+        const needsNewFeeds = !isBuilding && open.index.rescanIfRoom();
+        this.#limitReached = open.index.limitReached;
+        if (needsNewFeeds) this.#reopen(() => {});
+        else this.#followShards(open);
       });
     });
   }
@@ -198,6 +219,10 @@ export class Indexer {
     this.#open?.index.close();
     this.#open = undefined;
   }
+}
+
+function isScanning({ runners }: OpenIndex): boolean {
+  return [...runners.values()].some((runner) => runner.isScanning);
 }
 
 type Results = Omit<IndexResponse, 'complete'>;

@@ -28,7 +28,7 @@ function setUp() {
     }
   };
   const read = shards.read.bind(shards);
-  const cost = { links: 0, msPerRead: 0 };
+  const cost = { links: 0, msPerRead: 0, wait: (ms: number) => (shards.nowMs += ms) };
   vi.spyOn(shards, 'read').mockImplementation(async (shard, operations, given) => {
     const results = await read(shard, operations, given);
     for (const result of results)
@@ -124,15 +124,57 @@ test('a cursor is valid on a node with another index, but not for another order 
     await expect(page(limited, { limit: 5, cursor, ...other })).rejects.toMatchObject({ kind: 'invalid' });
 });
 
-test('totals that take too long are omitted or marked as incomplete', async () => {
-  const { dependencies, add, cost, page } = setUp();
-  await add(times(1500, (i) => ({ code: codeOf(i), tags: ['t'] })));
+test('totals that take longer than a request become whole when it is repeated', async () => {
+  const { dependencies, links, add, cost, page } = setUp();
+  await add(times(2500, (i) => ({ code: codeOf(i), tags: [`t${i % 2}`], clicks: i })));
   const search = memorySearch(dependencies, 10);
+  const call = () => callWithin(dependencies.clock, 4000);
+  const countTags = async (cursor?: string) => search.tags({ creatorId: 'ann', limit: 1, cursor }, call());
   cost.msPerRead = 700;
-  expect(await page(search, { limit: 5, includeTotal: true })).toMatchObject({ total: undefined, complete: true });
-  expect(await page(search, { limit: 5, byClicks: true })).toMatchObject({ complete: false, truncated: true });
-  const tags = await search.tags({ creatorId: 'ann', limit: 5 }, callWithin(dependencies.clock, 4000));
-  expect(tags.complete).toBe(false);
+  const requests: readonly (readonly [() => Promise<object>, object])[] = [
+    [async () => page(search, { limit: 5, includeTotal: true }), { total: 2500 }],
+    [async () => page(search, { limit: 1, byClicks: true }), { complete: true, links: [{ code: codeOf(2499) }] }],
+    [countTags, { complete: true, tags: [{ tag: 't0', count: 1250 }] }],
+    [
+      async () => search.creators({ limit: 5 }, { ...call(), ifCreator: 'ann' }),
+      { complete: true, creators: [{ count: 2500 }] },
+    ],
+    [
+      async () => search.summarize({ creatorId: 'ann' }, call()),
+      { complete: true, summary: { links: 2500, imported: 3_123_750 } },
+    ],
+  ];
+  for (const [request, whole] of requests) {
+    cost.links = 0;
+    expect(await request()).not.toMatchObject(whole);
+    expect(cost.links).toBeLessThan(2500);
+    for (let i = 0; i < 3; i++) await Promise.all([request(), request()]);
+    expect(await request()).toMatchObject(whole);
+  }
+
+  const { nextCursor } = await countTags();
+  expect(await countTags(nextCursor)).toMatchObject({ complete: true, tags: [{ tag: 't1', count: 1250 }] });
+  await links.update(codeOf(0), { tags: ['t1'] }, options);
+  cost.wait(120_000);
+  expect(await countTags()).toMatchObject({ complete: false, linksRead: 1000 });
+  for (let i = 0; i < 3; i++) await countTags();
+  expect(await countTags()).toMatchObject({ complete: true, tags: [{ tag: 't1', count: 1251 }] });
+});
+
+test('the index fills a short page of an owner’s trash, unless search is disabled', async () => {
+  const { dependencies, links, whole } = await mixedLinks(() => false);
+  await links.delete('other0', options);
+  const query = { creatorId: 'ann', limit: 3 };
+  const all = await links.trash({ ...query, limit: 10 }, { ...options, consistency: 'linearizable' });
+  const short = await links.trash({ ...query, limit: 1 }, { ...options, consistency: 'linearizable' });
+  const filled = await whole.fillTrashPage(short, query, options);
+  const rest = await whole.fillTrashPage({ removals: [], cursor: filled.cursor }, query, options);
+  const entries = (...pages: (typeof all)[]) =>
+    pages.flatMap(({ removals }) => removals.map(({ link, timeMs, action }) => [link.code, timeMs, action]));
+  expect([filled.removals.length, rest.cursor]).toEqual([3, undefined]);
+  expect(entries(filled, rest)).toEqual(entries(all));
+  const disabled = newSearchService({ ...dependencies, historyMs: 30 * 86_400_000, matcherOf: linkMatcher }, undefined);
+  expect(await disabled.fillTrashPage(short, query, options)).toBe(short);
 });
 
 test.each(['ann', undefined])('an export for the owner %s needs no search index', async (creatorId) => {

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
@@ -62,6 +65,34 @@ test('a search reflects every write that was acknowledged before it', async () =
   expect((await find({ text: 'draft' })).codes).toEqual([]);
   expect((await find({ text: 'final' })).codes).toEqual(['z']);
   expect(await tags()).toEqual(['b=5', 'c=1']);
+});
+
+test('an index that gives way is rebuilt within its budget, and is completed once it has room again', async () => {
+  const { create, find, storage, indexer, time } = setUp();
+  const budget = { maxBytes: Infinity, isLogFull: false };
+  let file = 'first.db';
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-search-'));
+  storage.open.mockImplementation(
+    (source) => new SqliteIndex(join(directory.path, file), source, 1000, { budget: () => budget }),
+  );
+  storage.remove.mockImplementation(() => void (file = 'second.db'));
+  for (const code of ['a', 'b', 'c', 'd']) await create(code, { notes: code.repeat(2000) });
+  expect(await find()).toMatchObject({ codes: { length: 4 }, complete: true });
+
+  budget.maxBytes = 1;
+  indexer.giveWay();
+  await find();
+  expect(storage.remove).toHaveBeenCalledOnce();
+  for (const code of ['e', 'f', 'g', 'h']) await create(code);
+  expect(await find()).toMatchObject({ codes: ['h', 'g', 'f', 'e'], truncated: true });
+  await time.advance(5000);
+  expect(indexer.limitReached).toBe('disk');
+
+  budget.maxBytes = Infinity;
+  await time.advance(5000);
+  expect(await find()).toMatchObject({ codes: { length: 8 }, complete: true });
+  expect(indexer.limitReached).toBeUndefined();
+  indexer.stop();
 });
 
 test('a search waits for a new index catch-up instead of relying on one that is already running', async () => {

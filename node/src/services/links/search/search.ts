@@ -15,9 +15,13 @@ import { checkCreatorId } from '../fields/link-fields.ts';
 import { tagFilter, urlFilter } from '../fields/link-filters.ts';
 import { ownerFilter } from '../fields/owner-filter.ts';
 import { responseBytes, pageMaxBytes } from '../response-size.ts';
+import type { TrashPage, TrashQuery } from '../retention/trash.ts';
 import type { IndexRequest, IndexResponse } from './index-messages.ts';
 import type { IndexRouter } from './index-router.ts';
 import type { ShardQuery } from './owner-batches.ts';
+import type { OwnerScan, WithScans } from './owner-totals.ts';
+import { fillTrashPage } from './owner-trash.ts';
+import { PausedScans } from './paused-scans.ts';
 import { linksPerRead, readLinks } from './read-links.ts';
 import type { LinkSource, LinkState } from './read-links.ts';
 import { decodeSearchCursor, encodeSearchCursor } from './search-cursor.ts';
@@ -61,7 +65,7 @@ export interface SearchOptions extends CallOptions {
 
 export type FoundLink = LinkState & Pick<SearchHit, 'clicks'> & { readonly cursor?: string | undefined };
 
-export interface SearchPage {
+export interface SearchPage extends Pick<IndexResponse, 'indexedLinks' | 'linksRead'> {
   readonly links: readonly FoundLink[];
   readonly nextCursor: string | undefined;
   /** The number of matches on all pages, up to `limits.searchMaxTotal`, if it was requested and could be counted. */
@@ -100,6 +104,8 @@ export interface SearchService {
   aliasesOf(codes: readonly string[], options: CallOptions): Promise<Pick<SearchPage, 'links' | 'complete'>>;
   /** Returns the likely corrections of each code, the best first. The caller must read and check the links. */
   similarCodes(codes: readonly string[], limit: number, options: CallOptions): Promise<readonly (readonly string[])[]>;
+  /** Fills a short page of one owner's trash, if the index can. */
+  fillTrashPage(page: TrashPage, query: TrashQuery, options: SearchOptions): Promise<TrashPage>;
   tags(query: TagQuery, options: SearchOptions): Promise<TagPage>;
   creators(query: Pick<SearchQuery, 'statuses' | 'limit' | 'cursor'>, options: SearchOptions): Promise<CreatorPage>;
 }
@@ -122,18 +128,20 @@ export function newSearchService(
     return router(confined(request, options), options);
   };
   const storedFilter = filterConverter(dependencies, queryIndex, bases);
-  const queryOf = (given: IndexRequest, options: SearchOptions): ShardQuery => {
+  const scans = new PausedScans<OwnerScan>(dependencies.clock);
+  const queryOf = (given: IndexRequest, options: SearchOptions): ShardQuery & WithScans => {
     const request = confined(given, options);
     return {
       source: dependencies,
       request,
+      scans,
       matcher: dependencies.matcherOf({ ...request.filter, ...request.summarize }),
       queryIndex: async (one) => queryIndex(one, options),
       options: { consistency: 'linearizable', deadlineMs: options.deadlineMs },
     };
   };
   const totals = async (request: IndexRequest, options: SearchOptions) => wholeTotals(queryOf(request, options));
-  return {
+  const search: SearchService = {
     links: async ({ limit, cursor, includeTotal, knownCodes, withCursors, anyOrder = false, ...given }, options) => {
       const { byClicks, byLastClick, byRelevance, oldestFirst, ...fields } = given;
       const filter = await storedFilter(fields, options);
@@ -166,10 +174,12 @@ export function newSearchService(
     aliasesOf: async (codes, { deadlineMs }) => findAliases(dependencies, queryIndex, codes, { deadlineMs }),
     similarCodes: async (similarTo, limit, { deadlineMs }) =>
       (await queryIndex({ type: 'links', filter: {}, similarTo, limit }, { deadlineMs })).codes ?? [],
+    fillTrashPage: async (page, query, options) => fillTrashPage({ ...dependencies, search }, page, query, options),
     tags: async (query, options) => readTagPage(async (request) => totals(request, options), query),
     creators: async ({ statuses = liveStatuses, ...page }, options) =>
       readCreatorPage(async (request) => totals(request, options), { statuses, ...page }),
   };
+  return search;
 }
 
 /** Limits a request to the links that the caller may see. */

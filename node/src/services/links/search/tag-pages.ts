@@ -13,7 +13,7 @@ export interface TagQuery extends TagFilter {
   readonly limit: number;
 }
 
-export interface TagPage {
+export interface TagPage extends Pick<IndexResponse, 'linksRead'> {
   readonly tags: readonly TagCount[];
   readonly nextCursor?: string | undefined;
   readonly complete: boolean;
@@ -41,12 +41,18 @@ export async function readTagPage(
   { byClicks = false, cursor, limit, ...filter }: TagQuery,
 ): Promise<TagPage> {
   const afterTag = cursor ? tagOfCursor(cursor, byClicks) : undefined;
-  const { tags, complete } = await queryIndex({ type: 'tags', filter, byClicks, afterTag, limit: limit + 1 });
+  const { tags, complete, linksRead } = await queryIndex({
+    type: 'tags',
+    filter,
+    byClicks,
+    afterTag,
+    limit: limit + 1,
+  });
   // During a rolling upgrade, the index of another node may ignore `afterTag`, and return the first page again.
   if (afterTag !== undefined && tags.some((tag) => compareTags(tag, afterTag) <= 0))
     throw new ServiceError('unavailable', 'the node with the search index cannot continue this list; upgrade it');
   const last = tags.length > limit ? tags[limit - 1] : undefined;
-  return { tags: tags.slice(0, limit), nextCursor: last && toBase64Url(encodeIndexMessage(last)), complete };
+  return { tags: tags.slice(0, limit), nextCursor: last && toBase64Url(encodeIndexMessage(last)), complete, linksRead };
 }
 
 export function compareTags(a: TagCount, b: TagCount): number {

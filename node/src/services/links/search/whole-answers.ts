@@ -17,10 +17,11 @@ import type { OwnerQuery, ShardQuery } from './owner-batches.ts';
 import { firstPosition, readOwnerPage } from './owner-pages.ts';
 import type { OwnerPosition } from './owner-pages.ts';
 import { countOwnerLinks, ownerTotals } from './owner-totals.ts';
+import type { WithScans } from './owner-totals.ts';
 import { readRemoved, withStatus } from './read-links.ts';
 import type { DecodedCursor, ScanPosition, SearchCursor } from './search-cursor.ts';
 
-export interface HitPage extends Pick<IndexResponse, 'total' | 'complete' | 'truncated' | 'truncatedAtMs'> {
+export interface HitPage extends Omit<IndexResponse, 'hits' | 'codes' | 'tags' | 'creators' | 'summary'> {
   /** Each has the cursor from which a list continues after it. */
   readonly matches: readonly { readonly hit: SearchHit; readonly next: SearchCursor }[];
   /** Undefined on the last page. */
@@ -28,15 +29,19 @@ export interface HitPage extends Pick<IndexResponse, 'total' | 'complete' | 'tru
 }
 
 /** Answers a request for a summary or for counts. @throws ServiceError */
-export async function wholeTotals(query: ShardQuery): Promise<IndexResponse> {
+export async function wholeTotals(query: ShardQuery & WithScans): Promise<IndexResponse> {
   const response = await query.queryIndex(query.request);
   const { creatorId } = query.request.filter;
   if (response.complete || !creatorId) return response;
-  return (await ownerTotals({ ...query, creatorId })) ?? response;
+  return ownerTotals({ ...query, creatorId }, response);
 }
 
 /** @throws ServiceError */
-export async function wholePage(given: ShardQuery, cursor: DecodedCursor, anyOrder: boolean): Promise<HitPage> {
+export async function wholePage(
+  given: ShardQuery & WithScans,
+  cursor: DecodedCursor,
+  anyOrder: boolean,
+): Promise<HitPage> {
   const { limit, filter, byClicks = false, byLastClick = false, oldestFirst = false } = given.request;
   const query = { ...given, request: { ...given.request, after: cursor.hit, limit: limit + 1 } };
   if (cursor.scan !== undefined) return scanPage(query, cursor.scan, limit);
@@ -49,11 +54,12 @@ export async function wholePage(given: ShardQuery, cursor: DecodedCursor, anyOrd
   if (owner === undefined)
     return anyOrder ? scanPage(query, { afterCode: '', floor: cursor.hit }, limit) : pageOf(response, limit);
   const canReadInOrder = anyOrder || oldestFirst || levelOf(currentMap(query.source.shards)) >= newestFirstLevel;
-  if (byClicks || byLastClick || !canReadInOrder) return pageOf((await ownerTotals(owner)) ?? response, limit);
+  if (byClicks || byLastClick || !canReadInOrder) return pageOf(await ownerTotals(owner, response), limit);
   return withTotal(owner, await firstOwnerPage(owner, response, limit, anyOrder), response.total);
 }
 
-function pageOf({ hits, total, complete, truncated, truncatedAtMs }: IndexResponse, limit: number): HitPage {
+function pageOf(response: IndexResponse, limit: number): HitPage {
+  const { hits, total, complete, truncated, truncatedAtMs, indexedLinks, linksRead } = response;
   const matches = hits.slice(0, limit).map((hit) => ({ hit, next: hit }));
   return {
     matches,
@@ -62,6 +68,8 @@ function pageOf({ hits, total, complete, truncated, truncatedAtMs }: IndexRespon
     complete,
     truncated,
     truncatedAtMs,
+    indexedLinks,
+    linksRead,
   };
 }
 
@@ -82,8 +90,8 @@ async function firstOwnerPage(
   return { ...page, matches: [...matches, ...page.matches] };
 }
 
-/** The page is useful without its total, which is omitted if counting takes too long. */
-async function withTotal(query: OwnerQuery, page: HitPage, indexed = 0): Promise<HitPage> {
+/** The page is useful without its total, which is omitted until a request has finished the count. */
+async function withTotal(query: OwnerQuery & WithScans, page: HitPage, indexed = 0): Promise<HitPage> {
   const { countUpTo } = query.request;
   if (countUpTo === undefined) return page;
   return { ...page, total: indexed >= countUpTo ? countUpTo : await countOwnerLinks(query, countUpTo) };
