@@ -38,6 +38,7 @@ import { benchRelease } from './workloads/release.ts';
 import { benchRestart } from './workloads/restart.ts';
 import { benchRooms } from './workloads/rooms.ts';
 import { benchScale } from './workloads/scale.ts';
+import { benchScreens } from './workloads/screens.ts';
 import { benchSeal } from './workloads/seal.ts';
 import { benchSearch } from './workloads/search.ts';
 import { benchSeries } from './workloads/series.ts';
@@ -107,6 +108,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     failover: async () => benchFailover(plan, processes),
     load: async () => benchLoad({ ...sized, loaded: flags.loaded, settings: flags.set }),
     scale: async () => scale(served, processes),
+    screens: async () => benchScreens(served, processes),
     size: async () => size(sized, flags, processes),
     search: async () => benchSearch({ ...sized, settings: flags.set }, processes),
     attention: async () => benchAttention(sized, processes),

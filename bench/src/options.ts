@@ -34,6 +34,7 @@ export const workloads = [
   'webhooks',
   'load',
   'scale',
+  'screens',
   'planners',
   'size',
   'search',
@@ -74,7 +75,7 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: analytics, writes, release, deletions, costs, import, everyday, scale, shorteners).',
+    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: analytics, writes, release, deletions, costs, import, everyday, scale, screens, shorteners).',
   },
   release: {
     kind: 'string',
@@ -105,12 +106,12 @@ const flags = {
     default: 1_000_000,
     min: 1000,
     max: 100_000_000_000,
-    help: 'Total number of links (workloads: everyday, shorteners, release, chunk, clicks, click-events, click-storage, load, scale, size, search, attention, deletions, import, split, event-reads, event-size, webhooks).',
+    help: 'Total number of links (workloads: everyday, shorteners, release, chunk, clicks, click-events, click-storage, load, scale, screens, size, search, attention, deletions, import, split, event-reads, event-size, webhooks).',
   },
   loaded: {
     kind: 'string',
     default: '',
-    help: 'Directory that keeps the loaded links, so that later runs reuse them (workloads: analytics, load, scale, everyday, split, shorteners, release).',
+    help: 'Directory that keeps the loaded links, so that later runs reuse them (workloads: analytics, load, scale, screens, everyday, split, shorteners, release).',
   },
   'scale-percent': {
     kind: 'int',
@@ -177,7 +178,7 @@ const flags = {
     kind: 'list',
     default: [],
     maxItems: 64,
-    help: 'Node options as KEY=VALUE (workloads: seal, backup, search, split). Without objectStore.url, the object store is a directory.',
+    help: 'Node options as KEY=VALUE (workloads: seal, backup, screens, search, split). Without objectStore.url, the object store is a directory.',
     check: (text: string) => (text.includes('=') ? undefined : 'not KEY=VALUE'),
   },
   data: { kind: 'string', default: '.data/bench', help: 'Data directory for all systems; must be on a disk.' },
@@ -242,6 +243,7 @@ export function usage(): string {
     '  click-storage  CPU time, rows and bytes of committing and folding a day of clicks, in one process',
     '  load       time, CPU and memory of loading --links generated links into an object store, which --loaded keeps',
     '  scale      rebuild, redirects, everyday load, restart, backup, repair, export, console and search of three nodes with the links of load',
+    '  screens    time of each screen and command on one node with --links varied links, as an administrator and as the largest owner',
     '  size       startup, memory, snapshot, creates and redirects of one node with --links links, and with 10% of that number',
     '  search     build time, memory and query latency of a search index of --links links; creates with and without the index',
     '  attention  latency of the Needs attention list, and of searches by last click, with --links links',

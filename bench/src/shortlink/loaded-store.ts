@@ -24,14 +24,14 @@ import { defaultBuild } from './build.ts';
 import type { Build } from './build.ts';
 import { bulkLoad } from './bulk-load.ts';
 import type { Loaded } from './bulk-load.ts';
-import { numberedCsv } from './numbered-links.ts';
 import { gauge } from './uploads.ts';
 
 interface StorePlan {
   /** If this directory already holds a complete load, nothing is loaded. */
   readonly directory: string;
   readonly links: number;
-  readonly urlFor: (number: number) => string;
+  /** The lines of a CSV file with that many links. */
+  readonly csv: Iterable<string>;
   /** Node options for the load, as `option=value`. */
   readonly settings: readonly string[];
   readonly build?: Build;
@@ -51,8 +51,7 @@ export interface RebuildPlan {
   readonly build?: Build;
 }
 
-/** Returns a store with the first `links` numbered links. */
-export async function loadedStore({ directory, links, urlFor, settings, build }: StorePlan): Promise<LoadedStore> {
+export async function loadedStore({ directory, links, csv, settings, build }: StorePlan): Promise<LoadedStore> {
   const objects = join(directory, 'objects');
   const temporary = join(directory, 'tmp');
   const reportFile = join(directory, 'load.json');
@@ -62,7 +61,7 @@ export async function loadedStore({ directory, links, urlFor, settings, build }:
     const env = { ...process.env, TMPDIR: temporary };
     const loaded = await bulkLoad({
       into: pathToFileURL(objects).href,
-      csv: numberedCsv(links, urlFor),
+      csv,
       settings,
       env,
       build,

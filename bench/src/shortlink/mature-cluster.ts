@@ -8,6 +8,7 @@ import type { Processes } from '../machine/processes.ts';
 import type { Build } from './build.ts';
 import { putLeaderFirst } from './leadership.ts';
 import { hasAllCopies, loadedStore, openRebuilt, rebuildFrom } from './loaded-store.ts';
+import { numberedCsv } from './numbered-links.ts';
 
 interface MaturePlan {
   readonly build: Build;
@@ -32,7 +33,7 @@ export async function startMatureCluster(processes: Processes, plan: MaturePlan)
   const store = await loadedStore({
     directory: plan.loaded,
     links: plan.links,
-    urlFor: () => nextRow().url,
+    csv: numberedCsv(plan.links, () => nextRow().url),
     settings: [],
     build: plan.build,
   });

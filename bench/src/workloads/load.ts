@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { renderTable } from '../report/text.ts';
 import { loadedStore } from '../shortlink/loaded-store.ts';
 import type { LoadedStore } from '../shortlink/loaded-store.ts';
-import { urlOf } from '../shortlink/numbered-links.ts';
+import { numberedCsv, urlOf } from '../shortlink/numbered-links.ts';
 import type { BenchPlan } from './plan.ts';
 
 export interface LoadPlan extends BenchPlan {
@@ -28,7 +28,7 @@ export async function benchLoad(plan: LoadPlan): Promise<LoadedStore & { readonl
 /** Loads the links unless an earlier run has, whatever its settings were. */
 export async function numberedStore({ links, loaded, directory, settings }: LoadPlan): Promise<LoadedStore> {
   const own = resolve(loaded || directory, `links-${links}`);
-  return loadedStore({ directory: own, links, urlFor: urlOf, settings });
+  return loadedStore({ directory: own, links, csv: numberedCsv(links, urlOf), settings });
 }
 
 function renderLoad({ created, shards, chunkBytes, seconds, cpuSeconds, peakBytes }: LoadedStore): string {

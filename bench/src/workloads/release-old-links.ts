@@ -9,7 +9,7 @@ import { writeSamplingScript } from '../redirects/wrk.ts';
 import type { Comparison, Contender } from '../report/comparison.ts';
 import { defaultBuild, releaseBuild } from '../shortlink/build.ts';
 import { loadedStore } from '../shortlink/loaded-store.ts';
-import { urlOf } from '../shortlink/numbered-links.ts';
+import { numberedCsv, urlOf } from '../shortlink/numbered-links.ts';
 import { writeUniformCodes } from '../shortlink/uniform-codes.ts';
 import type { LoadPlan } from './load.ts';
 import { secondPorts } from './plan.ts';
@@ -32,7 +32,7 @@ export async function compareOldLinks(
   const store = await loadedStore({
     directory: resolve(plan.loaded || directory, `links-${links}-${release}`),
     links,
-    urlFor: urlOf,
+    csv: numberedCsv(links, urlOf),
     settings: [],
     build: released,
   });

@@ -20,7 +20,8 @@ interface ExportedLink {
 
 const exportedMax = 250_000;
 const creatorId = creatorOf(0);
-const defaultSearchLinks = 2_000_000;
+/** A complete index of a large store would take hours. */
+const awaitedSearchLinks = 2_000_000;
 /** How long the scan continues with a full index, which must then evict links instead of growing. */
 const evictionMs = 10_000;
 
@@ -92,18 +93,21 @@ export async function consoleRequests({ cluster }: Subject): ReturnType<Phase> {
   return [renderTable(['request', 'first ms', 'second ms'], rows)];
 }
 
-/** Waits until one node's index is complete or full. A full index must keep its size, and mark results as incomplete. */
+/** Waits until one node's index is complete or large. A full index must keep its size, and mark results as incomplete. */
 export async function searchLimit({ plan, cluster }: Subject): ReturnType<Phase> {
   const node = cluster.node(0);
   const api = apiOf(node);
   const setting = plan.settings.find((one) => one.startsWith('search.maxLinks='));
-  const limit = Number(setting?.split('=')[1] ?? defaultSearchLinks);
+  const limit = Number(setting?.split('=')[1] ?? Infinity);
   const indexed = async (): Promise<number> => gauge(node, 'shortlink_node_search_index_links');
   const isComplete = async (): Promise<boolean> => (await gauge(node, 'shortlink_node_search_index_complete')) === 1;
   await api.searchLinks({ limit: 1 });
   const seconds = stopwatch();
   const before = await indexed();
-  await until('the search index', async () => (await indexed()) >= limit || (await isComplete()));
+  await until(
+    'the search index',
+    async () => (await indexed()) >= Math.min(limit, awaitedSearchLinks) || (await isComplete()),
+  );
   const perSecond = ((await indexed()) - before) / seconds();
   if (!(await isComplete())) await sleep(evictionMs);
   const count = await indexed();
@@ -118,7 +122,7 @@ export async function searchLimit({ plan, cluster }: Subject): ReturnType<Phase>
   assert(!complete || count >= plan.links, 'a partial index reported complete results');
   const megabytes = statSync(join(node.folder, 'search', 'index.db')).size / 1e6;
   return [
-    `${node.name} indexes ${whole(perSecond)} links per second, and keeps ${whole(count)} (limit ${whole(limit)}) in ${whole(megabytes)} MB`,
+    `${node.name} indexes ${whole(perSecond)} links per second, and keeps ${whole(count)} in ${whole(megabytes)} MB`,
     `a search takes ${whole(querySeconds() * 1000)} ms, and returns complete: ${complete}`,
   ];
 }
