@@ -108,7 +108,7 @@ async function visitExport(page: Page): Promise<void> {
 }
 
 async function visitDomains(page: Page): Promise<void> {
-  await photograph(page, 'workspace-domains', 'The counts cover the links of Team beta');
+  await photograph(page, 'workspace-domains', 'The link counts cover the links of Team beta');
   await page
     .getByRole('row', { name: /^client.example/ })
     .getByRole('link', { name: '1 link' })

@@ -67,7 +67,7 @@ function DomainList(): VNode {
     <>
       <PageHeader
         title="Domains"
-        subtitle={`Serve short links under your own names. Each domain has its own codes. The counts cover ${links}.`}
+        subtitle={`Serve short links under your own names. Each domain has its own codes. The link counts cover ${links}.`}
       >
         {canAdminister() && (
           <Button variant="primary" icon="plus" onClick={add}>

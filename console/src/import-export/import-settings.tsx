@@ -71,8 +71,7 @@ export function ImportSettings({ session }: { readonly session: ImportSession })
   const details = useRef<HTMLDetailsElement>(null);
   // The answers to a question about a column offer to ignore it, but only these controls can assign it to any field.
   const { error } = session.run;
-  const asksAboutColumn =
-    error instanceof ImportError && error.answers?.some(({ ignore }) => ignore !== undefined) === true;
+  const asksAboutColumn = error instanceof ImportError && error.answers.some(({ ignore }) => ignore !== undefined);
   useLayoutEffect(() => {
     if (asksAboutColumn) details.current?.setAttribute('open', '');
   }, [asksAboutColumn]);

@@ -76,7 +76,13 @@ test('phases run in order and are undone in reverse, and Undo names every link t
 
 test('the outcome names the action that failed, and has one full stop after each sentence', async () => {
   await runSteps('Deleted', [
-    { code: 'a', run: async (warn) => void warn?.('an alias remains') },
+    {
+      code: 'a',
+      run: async (warn) => {
+        warn?.('an alias remains');
+        return undefined;
+      },
+    },
     { code: 'b', run: async () => Promise.reject(new Error('it is blocked')) },
   ]);
   expect(vi.mocked(setJob).mock.lastCall?.[1]?.text).toBe(
