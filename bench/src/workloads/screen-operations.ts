@@ -3,7 +3,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { blockLinks } from '@shortlink/client/block-links.ts';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { codeOf, zipfWord } from '../shortlink/numbered-links.ts';
@@ -34,7 +33,8 @@ const commonWord = zipfWord(0.1);
 const rareWord = zipfWord(0.9);
 const tag = commonWord.slice(0, 3);
 const { code } = oldestLink;
-/** The host of about one link in a hundred. */
+
+/** Returns the host of a few percent of the links. */
 export const commonHost = async ({ api }: Caller): Promise<string> => {
   const { links } = await api.searchLinks({ q: commonWord, limit: 1000 });
   const hosts = links.map(({ url }) => new URL(url).host);
@@ -118,18 +118,32 @@ export const longOperations: Operations = {
 };
 
 export const adminLongOperations: Operations = {
-  'ban add: find the links of a small owner': async ({ api, sampleMs }) => {
-    const found = await blockLinks(api, { kind: 'owner', value: smallOwner, dryRun: true, stopAfterMs: sampleMs });
-    return { complete: found.isComplete };
-  },
+  'ban add: find the links of a small owner': async (caller) => ({
+    complete: (await sampleBan(caller, 'owner', smallOwner)).isComplete,
+  }),
   'ban add: find the links of a host': async (caller) => {
-    const scan = { kind: 'host', value: await commonHost(caller), dryRun: true, stopAfterMs: caller.sampleMs } as const;
-    const { codes, isComplete } = await blockLinks(caller.api, scan);
+    const { codes, isComplete } = await sampleBan(caller, 'host', await commonHost(caller));
     // The scan follows the order of the codes, which are uniformly distributed numbers in base 36.
     const last = defined(codes.at(-1), 'a match');
     return { share: isComplete ? 1 : Number.parseInt(last, 36) / 36 ** last.length };
   },
 };
+
+async function sampleBan(
+  { api, sampleMs }: Caller,
+  kind: 'host' | 'owner',
+  value: string,
+): Promise<{ readonly codes: readonly string[]; readonly isComplete: boolean }> {
+  const endMs = performance.now() + sampleMs;
+  const codes: string[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await api.blockMatchingLinks({ body: { kind, value, dryRun: true, cursor } });
+    codes.push(...page.codes);
+    cursor = page.nextCursor;
+  } while (cursor !== undefined && performance.now() < endMs);
+  return { codes, isComplete: cursor === undefined };
+}
 
 /** Runs a command that prints one line for each link. */
 async function sampleLines({ node, token, links, sampleMs }: Caller, args: readonly string[]): Promise<Outcome> {
