@@ -153,6 +153,10 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     ],
   },
   {
+    step: 'The click index is rebuilt once',
+    interfaces: ['options > node > clicks.indexBytes > default changed from 1073741824 to 1099511627776'],
+  },
+  {
     step: '`stream read` prints every message',
     interfaces: ['commands > shortlink > stream read > --limit > default changed from 1000 to 0'],
   },

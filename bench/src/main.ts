@@ -14,6 +14,7 @@ import { benchAnalytics } from './workloads/analytics.ts';
 import { benchAttention } from './workloads/attention.ts';
 import { benchBackup } from './workloads/backup.ts';
 import { benchCaches } from './workloads/caches.ts';
+import { benchCampaign } from './workloads/campaign.ts';
 import { benchChunk } from './workloads/chunk.ts';
 import { benchClickCpu } from './workloads/click-cpu.ts';
 import { benchClickEvents } from './workloads/click-events.ts';
@@ -128,7 +129,8 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     webhooks: async () => benchWebhooks({ ...sized, nodes: flags.nodes }, processes),
     'click-storage': async () => benchClickStorage(flags.links),
     clicks: async () => benchClicks(sized, processes),
-    analytics: async () => analytics({ ...served, scale: flags['scale-percent'] / 100 }, processes),
+    analytics: async () => exactly(await benchAnalytics({ ...served, scale: flags['scale-percent'] / 100 }, processes)),
+    campaign: async () => exactly(await benchCampaign(sized, processes)),
     everyday: async () => benchEveryday({ ...sized, loaded: flags.loaded }, processes),
     idle: async () => benchIdle(plan, processes),
     restart: async () => benchRestart(plan, processes),
@@ -147,8 +149,7 @@ async function costs(...args: Parameters<typeof benchCosts>): Promise<Report> {
   return report;
 }
 
-async function analytics(...args: Parameters<typeof benchAnalytics>): Outcome {
-  const report = await benchAnalytics(...args);
+function exactly(report: (Report & { readonly isExact: boolean }) | undefined): Report | undefined {
   if (report?.isExact === false) process.exitCode = exitFailure;
   return report;
 }

@@ -88,7 +88,7 @@ async function importVisits(node: TestNode, year: Year, note: LoadPlan['note']):
   await Promise.all(Array.from({ length: clients }, send)).finally(() => clearInterval(timer));
 }
 
-async function post(node: TestNode, path: string, body: object): Promise<void> {
+export async function post(node: TestNode, path: string, body: object): Promise<void> {
   const headers = { 'content-type': 'application/json', 'idempotency-key': randomUUID() };
   for (let attempt = 1; ; attempt++) {
     const response = await fetch(`${node.api}/api/v1/${path}`, { method: 'POST', headers, body: JSON.stringify(body) });

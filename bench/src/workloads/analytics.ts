@@ -208,7 +208,10 @@ async function request({ node, year }: Served, { days, parameters, top }: Report
   return response.ok ? (body as Statistics) : `status ${response.status}`;
 }
 
-async function timed<T>(node: TestNode, work: () => Promise<T>): Promise<{ result: T; ms: number; cpuMs: number }> {
+export async function timed<T>(
+  node: TestNode,
+  work: () => Promise<T>,
+): Promise<{ result: T; ms: number; cpuMs: number }> {
   const cpuMs = (): number => (cpuSeconds([node.pid()]) ?? Number.NaN) * 1000;
   const startCpuMs = cpuMs();
   const startMs = performance.now();
@@ -216,6 +219,6 @@ async function timed<T>(node: TestNode, work: () => Promise<T>): Promise<{ resul
   return { result, ms: performance.now() - startMs, cpuMs: cpuMs() - startCpuMs };
 }
 
-function megabytes(bytes: number): string {
+export function megabytes(bytes: number): string {
   return `${(bytes / 1e6).toFixed(0)} MB`;
 }

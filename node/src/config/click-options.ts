@@ -42,10 +42,10 @@ export const clickOptions = {
   'clicks.indexBytes': {
     field: undefined,
     kind: 'bytes',
-    default: 2 ** 30,
+    default: 2 ** 40,
     min: 0,
-    max: 64 * 2 ** 30,
-    help: 'Disk space for the click index, which speeds up statistics of many links. Above it, the oldest days are left out, and their statistics are slower. Changing it rebuilds the index, and 0 disables it.',
+    max: 2 ** 40,
+    help: 'Upper limit on the disk space of the click index, which statistics of many links need. The index also stays within its share of the volume. Above either limit, the oldest days are left out. 0 disables the index.',
   },
   'clicks.keepDays': {
     field: 'spec.clicks.keepDays',

@@ -1,10 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // The file of a node's click index (docs/spec/click-index.md). All methods throw if it is damaged or cannot be written.
+import type { IndexBudget } from './index-budget.ts';
 
 /** The number of the cluster's series. Those of links are greater. */
 export const clusterSeriesId = 0;
 
-export type StoredList = 'series' | 'profiles' | 'countries' | 'referrers';
+/**
+ * A report reads one block of consecutive series at a time, so that its memory is independent of their number. The
+ * series of the cluster is alone in the first block.
+ */
+export const seriesPerBlock = 2048;
+
+export function blockOf(seriesId: number): number {
+  return Math.ceil(seriesId / seriesPerBlock);
+}
+
+export type StoredList = 'profiles' | 'countries' | 'referrers';
 
 export interface PartKey {
   readonly day: number;
@@ -16,21 +27,63 @@ export interface PartKey {
 /** Removes the parts of one series from concatenated parts, whose format the store does not know. */
 export type PartFilter = (day: number, parts: Uint8Array, seriesId: number) => Uint8Array;
 
+/** Concatenated parts, in their own buffer. The caller must verify their contents. */
+export type PartPage = readonly [day: number, parts: Uint8Array];
+
+export type VisitCounts = readonly [clicks: number, bots: number, previews: number];
+
+/** An entry of a segment that the rows of its series do not include yet. */
+export interface UnfoldedEntry {
+  readonly seriesId: number;
+  readonly position: number | bigint;
+  readonly day: number;
+  readonly counts: VisitCounts;
+  readonly parts: Uint8Array;
+}
+
+interface DayRange {
+  readonly first: number;
+  readonly end: number;
+}
+
 /** Changes are visible immediately. A crash undoes whole commits, starting with the latest. */
 export interface ClickStore {
   readonly bytes: number;
   /** The parts of earlier days have been dropped. */
   readonly firstDay: number;
+  /** Set if the day before `firstDay` was dropped to stay within this limit. */
+  readonly exceededBytes: number | undefined;
+  readonly lastSeriesId: number;
   /** Undefined if there are no parts. */
   oldestDay(): number | undefined;
-  dropBefore(day: number): void;
-  items(list: StoredList): Iterable<readonly [id: number, value: string]>;
-  /** An undefined value deletes the item. */
-  setItem(list: StoredList, id: number, value: string | undefined): void;
+  dropBefore(day: number, exceededBytes?: number): void;
+  /** Returns the terms of a list in the order of their numbers. */
+  terms(list: StoredList): Iterable<string>;
+  addTerm(list: StoredList, number: number, term: string): void;
+  /** Stores only a hash of the code. The series needs a state before the next commit. */
+  addSeries(id: number, code: string): void;
+  /** The state is JSON. Copies of it can outlast the series, so it must not contain anything that users entered. */
+  setSeries(id: number, state: string, dueMs: number | undefined): void;
+  deleteSeries(id: number): void;
+  statesOfCode(code: string): readonly string[];
+  /** Returns the states of these series as a JSON array, in the same order. */
+  states(ids: readonly number[]): string;
+  /** Returns the states of the series that are due at this time, in the order of their IDs. */
+  dueStates(nowMs: number, afterId: number, limit: number): readonly string[];
+  text(number: number): string | undefined;
+  /** After the next commit, no file has a copy of the previous text. */
+  setText(number: number, text: string): void;
   addPart(key: PartKey, part: Uint8Array): void;
   deleteParts(seriesId: number, fromDay: number, without: PartFilter): void;
-  /** Yields pages of concatenated parts, each in its own buffer. The caller must verify their contents. */
-  parts(day: number, of: 'cluster' | 'links'): Iterable<Uint8Array>;
+  parts(block: number, days: DayRange): Iterable<PartPage>;
+  /** Ignores an entry that it already has. Opening the file deletes all entries. */
+  addUnfolded(entry: UnfoldedEntry): void;
+  /** Deletes the entries of a series up to and including a position. */
+  deleteUnfolded(seriesId: number, position: number | bigint): void;
+  /** Returns the visits in the entries of each series of a block that has any. */
+  unfoldedCounts(block: number): readonly (readonly [seriesId: number, ...VisitCounts])[];
+  unfoldedParts(seriesIds: readonly number[], days: DayRange): Iterable<PartPage>;
+  /** Also returns unused space to the file system. */
   commit(): void;
   close(): void;
 }
@@ -40,5 +93,5 @@ export interface ClickStorage {
   /** Creates the file if necessary. @throws Error if it is damaged, or was built from another `source` */
   open(source: string): ClickStore;
   remove(): void;
-  hasSpace(): boolean;
+  budget(): IndexBudget;
 }

@@ -24,7 +24,7 @@ export const clickMetrics = {
   shortlink_node_click_index_bytes: {
     type: 'gauge',
     merge: 'max',
-    help: 'Size of the data in the click index, which clicks.indexBytes limits.',
+    help: 'Size of the data in the click index, which its share of the volume and clicks.indexBytes limit.',
   },
   shortlink_node_click_index_reads_total: {
     type: 'counter',

@@ -5,7 +5,7 @@ import type { ClickStorage } from '../../ports/click-store.ts';
 import { SqliteClickStore } from './sqlite-click-store.ts';
 
 /** Keeps the click index in a directory of its own. */
-export function clickStorage(directory: string, hasSpace: () => boolean): ClickStorage {
+export function clickStorage(directory: string, budget: ClickStorage['budget']): ClickStorage {
   return {
     exists: () => existsSync(directory),
     open(source) {
@@ -13,6 +13,6 @@ export function clickStorage(directory: string, hasSpace: () => boolean): ClickS
       return new SqliteClickStore(join(directory, 'index.db'), source);
     },
     remove: () => rmSync(directory, { recursive: true, force: true }),
-    hasSpace,
+    budget,
   };
 }

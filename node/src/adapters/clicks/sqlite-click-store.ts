@@ -1,27 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores the click index in SQLite. A part's row ID begins with its day, so the parts of a day are adjacent, and SQLite
 // concatenates them without creating a JavaScript object for each. Reading a row takes longer than summing a small part,
-// so the small parts of adjacent series share a row. SQLite has no checksums, so items carry their own, and the size of
-// each day reveals lost parts.
+// so the small parts of adjacent series share a row. SQLite has no checksums, so other rows carry their own, and the
+// size of each day and block reveals lost parts.
+import { hash } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import type { StatementSync } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
-import { clusterSeriesId } from '../../ports/click-store.ts';
-import type { ClickStore, PartFilter, PartKey, StoredList } from '../../ports/click-store.ts';
+import { blockOf, clusterSeriesId, seriesPerBlock } from '../../ports/click-store.ts';
+import type { ClickStore, PartFilter, PartKey, PartPage, StoredList, UnfoldedEntry } from '../../ports/click-store.ts';
 
-/** Increase this when the schema, or the encoding of parts or items, changes. Existing indexes are then rebuilt. */
-const schemaVersion = 2;
-/** These leave 22 bits of a safe integer for the day. */
+type Days = Parameters<ClickStore['parts']>[1];
+
+/** Increase this when the schema, or the encoding of any value, changes. Existing indexes are then rebuilt. */
+const schemaVersion = 3;
+/** A row ID exceeds the safe integers, so only SQL combines the day with the key within that day. */
+const dayShift = 41;
+const keysPerDay = 2 ** dayShift;
 const keysPerSeries = 2 ** 12;
-const keysPerDay = 2 ** 31;
 const seriesPerSharedRow = 128;
 const smallPartBytes = 128;
 /** A page then fits the CPU cache, and is too small for the allocator to map new memory for it. */
 const rowsPerPage = 50;
+const unfoldedSeriesPerPage = 64;
 const pageBytes = 8192;
+/** Fewer unused pages are kept for later writes. */
+const freePagesMax = 128;
 
 const settings = `
   PRAGMA page_size = ${pageBytes};
+  PRAGMA auto_vacuum = INCREMENTAL;
   PRAGMA locking_mode = EXCLUSIVE;
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;
@@ -33,28 +41,31 @@ const settings = `
 `;
 
 const schema = `
-  CREATE TABLE meta (identity TEXT NOT NULL, first_day INTEGER NOT NULL, checksum INTEGER NOT NULL);
-  CREATE TABLE items (
-    list TEXT, id INTEGER, value TEXT NOT NULL, checksum INTEGER NOT NULL, PRIMARY KEY (list, id)
+  CREATE TABLE meta (identity TEXT NOT NULL, first_day INTEGER NOT NULL, exceeded_bytes, checksum INTEGER NOT NULL);
+  CREATE TABLE terms (
+    list TEXT, number INTEGER, value TEXT NOT NULL, checksum INTEGER NOT NULL, PRIMARY KEY (list, number)
   ) WITHOUT ROWID;
+  CREATE TABLE series (id INTEGER PRIMARY KEY, code_hash TEXT NOT NULL, value TEXT, checksum INTEGER, due_ms INTEGER);
+  CREATE INDEX series_by_code ON series (code_hash);
+  CREATE INDEX due_series ON series (id, due_ms) WHERE due_ms IS NOT NULL;
+  CREATE TABLE texts (number INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, padding BLOB NOT NULL, value TEXT NOT NULL);
   CREATE TABLE parts (key INTEGER PRIMARY KEY, value BLOB NOT NULL);
-  CREATE TABLE days (day INTEGER, of_links INTEGER, bytes INTEGER NOT NULL, PRIMARY KEY (day, of_links)) WITHOUT ROWID;
-`;
-
-/** `secure_delete` misses the copies that remain when SQLite moves rows between pages, but it clears a freed page. */
-const rewriteItems = `
-  CREATE TABLE kept AS SELECT * FROM items;
-  DELETE FROM items;
-  INSERT INTO items SELECT * FROM kept;
-  DROP TABLE kept;
+  CREATE TABLE days (block INTEGER, day INTEGER, bytes INTEGER NOT NULL, PRIMARY KEY (block, day)) WITHOUT ROWID;
+  CREATE TABLE unfolded (
+    series INTEGER, position TEXT, day INTEGER, clicks INTEGER, bots INTEGER, previews INTEGER, value BLOB,
+    PRIMARY KEY (series, position)
+  ) WITHOUT ROWID;
 `;
 
 export class SqliteClickStore implements ClickStore {
   firstDay = 0;
+  exceededBytes: number | undefined;
+  lastSeriesId: number = clusterSeriesId;
   readonly #db: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
-  #hasDeletedItems = false;
-  #hasDroppedDays = false;
+  /** The number of terms and series. */
+  #rows = 0;
+  #hasErased = false;
 
   /** @throws Error if the file is damaged, or was built with another `source` or schema version */
   constructor(file: string, source: string) {
@@ -76,80 +87,169 @@ export class SqliteClickStore implements ClickStore {
     return row && Number(row['day']);
   }
 
-  dropBefore(day: number): void {
+  dropBefore(day: number, exceededBytes?: number): void {
     if (day <= this.firstDay) return;
-    this.#write('DELETE FROM parts WHERE key < ?').run(day * keysPerDay);
+    this.#write(`DELETE FROM parts WHERE key < ? << ${dayShift}`).run(day);
     this.#write('DELETE FROM days WHERE day < ?').run(day);
     this.firstDay = day;
-    this.#hasDroppedDays = true;
+    this.exceededBytes = exceededBytes;
+    this.#hasErased = true;
   }
 
-  *items(list: StoredList): Generator<readonly [number, string]> {
-    for (const row of this.#sql('SELECT * FROM items WHERE list = ? ORDER BY id').iterate(list))
-      yield [Number(row['id']), String(row['value'])];
+  *terms(list: StoredList): Generator<string> {
+    for (const row of this.#sql('SELECT * FROM terms WHERE list = ? ORDER BY number').iterate(list))
+      yield verified(row, Number(row['number']));
   }
 
-  setItem(list: StoredList, id: number, value: string | undefined): void {
-    this.#hasDeletedItems ||= value === undefined;
-    if (value === undefined) this.#write('DELETE FROM items WHERE list = ? AND id = ?').run(list, id);
-    else this.#write('REPLACE INTO items VALUES (?, ?, ?, ?)').run(list, id, value, checksumOf(list, id, value));
+  addTerm(list: StoredList, number: number, term: string): void {
+    this.#write('INSERT INTO terms VALUES (?, ?, ?, ?)').run(list, number, term, crc32(term, number));
+    this.#rows++;
+  }
+
+  addSeries(id: number, code: string): void {
+    this.#write('INSERT INTO series (id, code_hash) VALUES (?, ?)').run(id, hashOfCode(code));
+    this.lastSeriesId = Math.max(this.lastSeriesId, id);
+    this.#rows++;
+  }
+
+  setSeries(id: number, state: string, dueMs: number | undefined): void {
+    const update = this.#write('UPDATE series SET value = ?, checksum = ?, due_ms = ? WHERE id = ?');
+    update.run(state, crc32(state, id), dueMs ?? null, id);
+  }
+
+  deleteSeries(id: number): void {
+    this.#write('DELETE FROM unfolded WHERE series = ?').run(id);
+    this.#write('DELETE FROM series WHERE id = ?').run(id);
+    this.#rows--;
+    this.#hasErased = true;
+  }
+
+  statesOfCode(code: string): readonly string[] {
+    const rows = this.#sql('SELECT id, value, checksum FROM series WHERE code_hash = ?').all(hashOfCode(code));
+    return rows.map((row) => verified(row, Number(row['id'])));
+  }
+
+  states(ids: readonly number[]): string {
+    const statement = this.#sql(`
+      SELECT count(*) AS count, group_concat(series.value) AS states
+      FROM json_each(?) AS ids CROSS JOIN series ON series.id = ids.value`);
+    const { count, states } = statement.get(JSON.stringify(ids)) ?? {};
+    if (count !== ids.length) throw new Error('the index lacks a series');
+    return `[${String(states ?? '')}]`;
+  }
+
+  dueStates(nowMs: number, afterId: number, limit: number): readonly string[] {
+    const statement = this.#sql(`
+      SELECT id, value, checksum FROM series INDEXED BY due_series WHERE id > ? AND due_ms <= ? ORDER BY id LIMIT ?`);
+    return statement.all(afterId, nowMs, limit).map((row) => verified(row, Number(row['id'])));
+  }
+
+  text(number: number): string | undefined {
+    const row = this.#sql('SELECT value, checksum FROM texts WHERE number = ?').get(number);
+    return row && verified(row, number);
+  }
+
+  /**
+   * `secure_delete` misses the copies that remain when SQLite moves rows between pages. Only the start of a row is ever
+   * moved, so the padding keeps the text in overflow pages, which are cleared when they are freed.
+   */
+  setText(number: number, text: string): void {
+    const { changes } = this.#write('DELETE FROM texts WHERE number = ?').run(number);
+    this.#hasErased ||= changes > 0;
+    this.#write(`INSERT INTO texts VALUES (?, ?, zeroblob(${pageBytes}), ?)`).run(number, crc32(text, number), text);
   }
 
   addPart({ day, seriesId, number }: PartKey, part: Uint8Array): void {
     const sharedKey = sharedKeyOf(seriesId);
     if (number >= keysPerSeries - 1 || sharedKey >= keysPerDay) throw new RangeError(`day ${day} has too many parts`);
-    const key = part.length <= smallPartBytes ? sharedKey : seriesId * keysPerSeries + number;
     const append = this.#write(`
-      INSERT INTO parts VALUES (?, ?) ON CONFLICT DO UPDATE SET value = CAST(value || excluded.value AS BLOB)`);
-    append.run(day * keysPerDay + key, part);
+      INSERT INTO parts VALUES (${rowId('?', '?')}, ?)
+      ON CONFLICT DO UPDATE SET value = CAST(value || excluded.value AS BLOB)`);
+    append.run(day, part.length <= smallPartBytes ? sharedKey : seriesId * keysPerSeries + number, part);
     this.#addBytes(day, seriesId, part.length);
   }
 
   deleteParts(seriesId: number, fromDay: number, without: PartFilter): void {
     const rows = this.#sql(`
-      SELECT day, key, length(value) AS bytes, iif(:first = :last, value, NULL) AS shared
-      FROM days CROSS JOIN parts ON key BETWEEN day * ${keysPerDay} + :first AND day * ${keysPerDay} + :last
-      WHERE day >= :fromDay AND of_links = (:first >= ${keysPerSeries})`);
+      SELECT day, key % ${keysPerDay} AS key, length(value) AS bytes, iif(:first = :last, value, NULL) AS shared
+      FROM days CROSS JOIN parts ON parts.key BETWEEN ${rowId('day', ':first')} AND ${rowId('day', ':last')}
+      WHERE block = :block AND day >= :fromDay`);
     const ownKeys = { first: seriesId * keysPerSeries, last: (seriesId + 1) * keysPerSeries - 2 };
     const sharedKey = sharedKeyOf(seriesId);
     for (const keys of [ownKeys, { first: sharedKey, last: sharedKey }])
-      for (const { day, key, bytes, shared } of rows.all({ ...keys, fromDay })) {
-        const rest = shared instanceof Uint8Array ? without(Number(day), shared, seriesId) : new Uint8Array();
+      for (const row of rows.all({ ...keys, block: blockOf(seriesId), fromDay })) {
+        const { bytes, shared } = row;
+        const day = Number(row['day']);
+        const key = Number(row['key']);
+        const rest = shared instanceof Uint8Array ? without(day, shared, seriesId) : new Uint8Array();
         if (rest.length === bytes) continue;
-        if (rest.length === 0) this.#write('DELETE FROM parts WHERE key = ?').run(Number(key));
-        else this.#write('UPDATE parts SET value = ? WHERE key = ?').run(rest, Number(key));
-        this.#addBytes(Number(day), seriesId, rest.length - Number(bytes));
+        if (rest.length === 0) this.#write(`DELETE FROM parts WHERE key = ${rowId('?', '?')}`).run(day, key);
+        else this.#write(`UPDATE parts SET value = ? WHERE key = ${rowId('?', '?')}`).run(rest, day, key);
+        this.#addBytes(day, seriesId, rest.length - Number(bytes));
       }
   }
 
-  *parts(day: number, of: 'cluster' | 'links'): Generator<Uint8Array> {
-    const ofLinks = of === 'links';
+  *parts(block: number, { first, end }: Days): Generator<PartPage> {
+    const days = this.#sql('SELECT day, bytes FROM days WHERE block = ? AND day >= ? AND day < ?');
     const statement = this.#sql(`
-      SELECT count(*) AS count, max(key) AS last, CAST(group_concat(value, '') AS BLOB) AS page,
-        (SELECT bytes FROM days WHERE day = ? AND of_links = ?) AS expected
-      FROM (SELECT * FROM parts WHERE key >= ? AND key < ? ORDER BY key LIMIT ${rowsPerPage})`);
-    const end = day * keysPerDay + (ofLinks ? keysPerDay : keysPerSeries);
-    for (let start = day * keysPerDay + (ofLinks ? keysPerSeries : 0), bytes = 0; ;) {
-      const { count, last, page, expected } = statement.get(day, Number(ofLinks), start, end) ?? {};
-      if (page instanceof Uint8Array) {
-        bytes += page.length;
-        yield page;
+      SELECT count(*) AS count, max(key) % ${keysPerDay} AS last, CAST(group_concat(value, '') AS BLOB) AS page
+      FROM (
+        SELECT * FROM parts WHERE key >= ${rowId(':day', ':start')} AND key < ${rowId(':day', ':end')}
+        ORDER BY key LIMIT ${rowsPerPage})`);
+    const ids = idsOf(block);
+    for (const row of days.all(block, first, end)) {
+      const keys = { day: Number(row['day']), start: ids.first * keysPerSeries, end: (ids.last + 1) * keysPerSeries };
+      for (let bytes = 0; ;) {
+        const { count, last, page } = statement.get(keys) ?? {};
+        if (page instanceof Uint8Array) {
+          bytes += page.length;
+          yield [keys.day, page];
+        }
+        if (count === rowsPerPage && Number(last) >= keys.start) keys.start = Number(last) + 1;
+        else if (bytes === row['bytes']) break;
+        else throw new Error(`the parts of day ${keys.day} have the wrong size`);
       }
-      if (count === rowsPerPage && Number(last) >= start) start = Number(last) + 1;
-      else if (bytes === Number(expected)) return;
-      else throw new Error(`the parts of day ${day} have the wrong size`);
+    }
+  }
+
+  addUnfolded({ seriesId, position, day, counts, parts }: UnfoldedEntry): void {
+    const insert = this.#write('INSERT OR IGNORE INTO unfolded VALUES (?, ?, ?, ?, ?, ?, ?)');
+    insert.run(seriesId, positionKey(position), day, ...counts, parts);
+  }
+
+  deleteUnfolded(seriesId: number, position: number | bigint): void {
+    this.#write('DELETE FROM unfolded WHERE series = ? AND position <= ?').run(seriesId, positionKey(position));
+  }
+
+  unfoldedCounts(block: number): ReturnType<ClickStore['unfoldedCounts']> {
+    const sums = ['clicks', 'bots', 'previews'].map((name) => `CAST(total(${name}) AS INTEGER) AS ${name}`);
+    const statement = this.#sql(`
+      SELECT json_group_array(json_array(series, clicks, bots, previews)) AS counts
+      FROM (SELECT series, ${sums.join()} FROM unfolded WHERE series BETWEEN :first AND :last GROUP BY series)`);
+    return JSON.parse(String(statement.get(idsOf(block))?.['counts'])) as ReturnType<ClickStore['unfoldedCounts']>;
+  }
+
+  *unfoldedParts(seriesIds: readonly number[], { first, end }: Days): Generator<PartPage> {
+    const statement = this.#sql(`
+      SELECT day, CAST(group_concat(unfolded.value, '') AS BLOB) AS page
+      FROM json_each(?) AS ids CROSS JOIN unfolded ON series = ids.value WHERE day >= ? AND day < ? GROUP BY day`);
+    for (let at = 0; at < seriesIds.length; at += unfoldedSeriesPerPage) {
+      const ids = JSON.stringify(seriesIds.slice(at, at + unfoldedSeriesPerPage));
+      for (const { day, page } of statement.all(ids, first, end))
+        if (page instanceof Uint8Array) yield [Number(day), page];
     }
   }
 
   commit(): void {
     if (!this.#db.isTransaction) return;
-    if (this.#hasDeletedItems) this.#db.exec(rewriteItems);
-    this.#sql('UPDATE meta SET first_day = ?, checksum = ?').run(this.firstDay, this.#metaChecksum());
+    const update = this.#sql('UPDATE meta SET first_day = ?, exceeded_bytes = ?, checksum = ?');
+    update.run(this.firstDay, this.exceededBytes ?? null, this.#metaChecksum());
+    const shrinks = this.#number('PRAGMA freelist_count') > freePagesMax;
+    if (shrinks) this.#db.exec('PRAGMA incremental_vacuum');
     this.#db.exec('COMMIT');
-    // Until a checkpoint, both the database and its log have the pages of an erased series or day.
-    if (this.#hasDeletedItems || this.#hasDroppedDays) this.#db.exec('PRAGMA wal_checkpoint(TRUNCATE)');
-    this.#hasDeletedItems = false;
-    this.#hasDroppedDays = false;
+    // Until a checkpoint, both the database and its log have the old pages.
+    if (this.#hasErased || shrinks) this.#db.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+    this.#hasErased = false;
   }
 
   close(): void {
@@ -160,16 +260,21 @@ export class SqliteClickStore implements ClickStore {
     this.#db.exec(settings);
     if (this.#number('SELECT count(*) FROM sqlite_schema') === 0) {
       this.#db.exec(`BEGIN; ${schema}`);
-      this.#sql('INSERT INTO meta VALUES (?, 0, 0)').run(identity);
+      this.#sql('INSERT INTO meta VALUES (?, 0, NULL, 0)').run(identity);
       this.commit();
     }
     const meta = this.#sql('SELECT * FROM meta').get();
     if (meta?.['identity'] !== identity)
       throw new Error(`the index was built for "${String(meta?.['identity'])}", expected "${identity}"`);
     this.firstDay = Number(meta['first_day']);
+    this.exceededBytes = meta['exceeded_bytes'] === null ? undefined : Number(meta['exceeded_bytes']);
+    this.lastSeriesId = this.#number('SELECT max(id) FROM series');
+    this.#rows = this.#number('SELECT count(*) FROM terms') + this.#number('SELECT count(*) FROM series');
     if (meta['checksum'] !== this.#metaChecksum()) throw new Error('the index has a wrong checksum');
-    for (const { list, id, value, checksum } of this.#sql('SELECT * FROM items').iterate())
-      if (checksum !== checksumOf(list, id, value)) throw new Error('an item of the index has a wrong checksum');
+    this.#write('DELETE FROM unfolded').run();
+    // A crash may have come between an erasure and its checkpoint.
+    this.#hasErased = true;
+    this.commit();
   }
 
   /** With a trigger instead, each change would copy its pages to a statement journal. */
@@ -177,11 +282,11 @@ export class SqliteClickStore implements ClickStore {
     const add = this.#write(
       'INSERT INTO days VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET bytes = bytes + excluded.bytes',
     );
-    add.run(day, Number(seriesId !== clusterSeriesId), bytes);
+    add.run(blockOf(seriesId), day, bytes);
   }
 
   #metaChecksum(): number {
-    return checksumOf(this.firstDay, this.#number('SELECT count(*) FROM items'));
+    return crc32(JSON.stringify([this.firstDay, this.exceededBytes, this.#rows]));
   }
 
   #number(sql: string): number {
@@ -201,11 +306,33 @@ export class SqliteClickStore implements ClickStore {
   }
 }
 
+/** Returns the SQL expression for the row ID of a part. */
+function rowId(day: string, keyWithinDay: string): string {
+  return `(${day} << ${dayShift} | ${keyWithinDay})`;
+}
+
+function idsOf(block: number): Record<'first' | 'last', number> {
+  return { first: Math.max(clusterSeriesId, (block - 1) * seriesPerBlock + 1), last: block * seriesPerBlock };
+}
+
 /** Returns the key within a day of the row for a series' small parts: the last key of the last series that shares it. */
 function sharedKeyOf(seriesId: number): number {
   return (Math.ceil(seriesId / seriesPerSharedRow) * seriesPerSharedRow + 1) * keysPerSeries - 1;
 }
 
-function checksumOf(...values: readonly unknown[]): number {
-  return crc32(JSON.stringify(values));
+/** A position can exceed SQLite's integers. Digits of a fixed length have the same order. */
+function positionKey(position: number | bigint): string {
+  return String(position).padStart(20, '0');
+}
+
+/** With 96 bits, no two codes have the same hash. */
+function hashOfCode(code: string): string {
+  return hash('sha256', code, 'base64').slice(0, 16);
+}
+
+/** The checksum of a row starts from its number. */
+function verified({ value, checksum }: Readonly<Record<string, unknown>>, number: number): string {
+  if (typeof value !== 'string' || checksum !== crc32(value, number))
+    throw new Error('a row of the index has a wrong checksum');
+  return value;
 }

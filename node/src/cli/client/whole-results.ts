@@ -18,6 +18,7 @@ export interface Completeness {
   readonly unusedCaveat?: string | undefined;
   readonly clicksHeld?: string | undefined;
   readonly partial?: boolean | undefined;
+  readonly coverage?: { readonly basis: string } | undefined;
   readonly caveats?: readonly Caveat[] | undefined;
 }
 
@@ -54,7 +55,7 @@ export function requireWhole(...responses: readonly Completeness[]): void {
 }
 
 function whyIncomplete(response: Completeness): string | undefined {
-  const { complete, truncated, truncatedAt, unusedCaveat, clicksHeld, partial, caveats } = response;
+  const { complete, truncated, truncatedAt, unusedCaveat, clicksHeld, partial, caveats, coverage } = response;
   if (truncated === true) {
     const scope = truncatedAt === undefined ? 'older links' : `links created up to ${truncatedAt}`;
     return `it may lack ${scope}, because the search index is full; select one owner with --creator-id, or see shortlink info`;
@@ -64,6 +65,7 @@ function whyIncomplete(response: Completeness): string | undefined {
   if (clicksHeld !== undefined) return `recent clicks are held in memory: ${clicksHeld}`;
   if (partial === true) return 'a node is unreachable, so recent clicks may be missing';
   const omission = caveats?.find((caveat) => omissions.has(caveat));
-  if (omission === 'importsOmitted') return `${caveatTexts[omission]}; pass --include-imported=false to leave them out`;
+  if (omission === 'importsOmitted' && coverage?.basis !== 'links')
+    return `${caveatTexts[omission]}; pass --include-imported=false to leave them out`;
   return omission && caveatTexts[omission];
 }

@@ -73,17 +73,17 @@ async function startNodes(level: number, searchMaxLinks: number) {
   shards.nowMs = nowMs - 3 * dayMs;
   shards.level = level;
   const source = { ...fakeDependencies(shards), historyMs: 30 * dayMs };
-  const start = async (maxLinks: number, memoryBytes: number): Promise<ApiFixture> => {
+  const start = async (maxLinks: number, fileBytes: number): Promise<ApiFixture> => {
     const clicks = new TestIndex({
       ...source,
-      limits: { fileBytes: 2 ** 30, memoryBytes },
+      limits: { fileBytes, memoryBytes: 2 ** 26 },
       readLinks: async (codes, options) => readLinks(source, codes, options),
     });
     const api = await startApi({ restartedShards: shards, indexes: { searchMaxLinks: maxLinks, clicks } });
     onTestFinished(async () => api.server.close());
     return api;
   };
-  return { whole: await start(1000, 2 ** 26), limited: await start(searchMaxLinks, 4000) };
+  return { whole: await start(1000, 2 ** 30), limited: await start(searchMaxLinks, 1) };
 }
 
 /** Stores 36 links of two owners, of which six are removed. Returns the token of a shared report. */

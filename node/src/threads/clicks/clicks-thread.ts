@@ -7,7 +7,6 @@ import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { clickStorage } from '../../adapters/clicks/click-storage.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
-import { diskSpace } from '../../adapters/system/disk-space.ts';
 import { sha256 } from '../../adapters/system/sha256.ts';
 import { Slots } from '../../adapters/system/slots.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
@@ -32,7 +31,7 @@ import { readLinks } from '../../services/links/search/read-links.ts';
 import { JobProblems } from '../health/job-problems.ts';
 import { ProblemReporter } from '../health/problem-reporter.ts';
 import { connectShards } from '../shared/connect-shards.ts';
-import { shortageOf } from '../shared/disk-shortage.ts';
+import { measureIndexBudget } from '../shared/index-budget.ts';
 import type { ClicksThreadCommand, ClicksThreadData } from '../shared/messages.ts';
 import { portChannel, soon } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
@@ -70,9 +69,7 @@ function withinMemory(reader: ClickReader): ClickReader {
     // The click index runs one query at a time.
     selection: async (query, options) => reader.selection(query, options),
     combinations: async (query, options) => run(options, async () => reader.combinations(query, options)),
-    visited: async (query, options) => run(options, async () => reader.visited(query, options)),
     lastVisits: async (query, options) => run(options, async () => reader.lastVisits(query, options)),
-    withoutRows: async (query, options) => run(options, async () => reader.withoutRows(query, options)),
     linkSeries: async (query, options) => run(options, async () => reader.linkSeries(query, options)),
   };
 }
@@ -80,7 +77,6 @@ function withinMemory(reader: ClickReader): ClickReader {
 function openIndex(shards: Shards): ClickIndex | undefined {
   const { indexBytes, keepDays } = config.clicks;
   if (indexBytes === 0) return undefined;
-  const hasSpace = (): boolean => shortageOf(diskSpace(config.data.dir), config) === undefined;
   const source = { ...retentionOf(config.links), shards, clock: systemClock };
   const index = new ClickIndex({
     ...source,
@@ -88,7 +84,7 @@ function openIndex(shards: Shards): ClickIndex | undefined {
     timers: systemTimers,
     metrics,
     keepDays,
-    storage: clickStorage(dataDirPaths(config.data.dir).clickIndex, hasSpace),
+    storage: clickStorage(dataDirPaths(config.data.dir).clickIndex, () => measureIndexBudget('clickIndex', config)),
     limits: { fileBytes: indexBytes, memoryBytes: memorySizes(config).clickIndexBytes },
     onDiscard: (cause) =>
       logger.warn({ err: cause }, 'discarding the click index; statistics are slower until it is rebuilt'),
@@ -111,7 +107,8 @@ root.run(async () => {
   const recorder = new ClickRecorder({ ...tools, metrics, eventsKeepMs, ...config.counters, ...config.clicks });
   const misses = new MissRecorder({ ...tools, sha256, metrics, ...config.counters, ...config.clicks });
   const onError = (error: unknown): void => logger.error({ err: error }, 'failed to process click statistics');
-  serveCalls(withinMemory(newClickReader(tools, openIndex(shards))), portChannel(root.data.queries), soon, {
+  const index = openIndex(shards);
+  serveCalls(withinMemory(newClickReader(tools, index)), portChannel(root.data.queries), soon, {
     clock: systemClock,
     onError,
   });
@@ -120,6 +117,7 @@ root.run(async () => {
   const jobs = new JobProblems(metrics);
   const problems = new ProblemReporter('clicks', engine);
   problems.watch(() => [...jobs.all, ...problemIf('ClicksHeld', recorder.whyHeld)]);
+  problems.watch(() => problemIf('ClickIndexFull', index?.whyFull));
   parts.defer(() => problems.stop());
   const { onRound } = jobs;
   const folding = { keepDays: config.clicks.keepDays, foldMs, sliceBytes: memorySizes(config).clickSliceBytes };

@@ -53,9 +53,7 @@ export class ClicksWorker {
     sum: async (query, options) => this.#start().callBefore(options, 'sum', query, options),
     selection: async (query, options) => this.#start().callBefore(options, 'selection', query, options),
     combinations: async (query, options) => this.#start().callBefore(options, 'combinations', query, options),
-    visited: async (query, options) => this.#start().callBefore(options, 'visited', query, options),
     lastVisits: async (query, options) => this.#start().callBefore(options, 'lastVisits', query, options),
-    withoutRows: async (query, options) => this.#start().callBefore(options, 'withoutRows', query, options),
     linkSeries: async (query, options) => this.#start().callBefore(options, 'linkSeries', query, options),
   };
 

@@ -47,3 +47,8 @@ test('a small index keeps working on a large disk that others have almost filled
 test('a large log causes a commit instead of a rebuild', () => {
   expect(budgetOf(20, 2.5, 3, 1.5)).toEqual({ max: 3, mustGiveWay: false, isLogFull: true });
 });
+
+test('the click index may use 1 GiB of a small volume that has the space', () => {
+  const space = { sizeBytes: 2 * gib, freeBytes: 2 * gib };
+  expect(indexBudget('clickIndex', { databaseBytes: 0, logBytes: 0 }, space, automatic).maxBytes).toBe(gib);
+});

@@ -22,6 +22,8 @@ interface IndexFiles {
   readonly logBytes: number;
 }
 
+/** A year of clicks must fit a small volume that has the space. */
+const clickShareMinBytes = 2 ** 30;
 const smallestIndexBytes = 4 * 2 ** 20;
 
 /** Measures the volume and the file `index.db` in the index's directory. */
@@ -43,7 +45,7 @@ export function indexBudget(
   const spareBytes = space.freeBytes + logBytes - spaceForWrites(space, limits);
   // A small index is worth more than the space that it could release, so it can use a part of the margin.
   const minBytes = Math.max(smallestIndexBytes, marginBytes / 16);
-  const shareBytes = volumeShares[name] * space.sizeBytes;
+  const shareBytes = Math.max(volumeShares[name] * space.sizeBytes, name === 'clickIndex' ? clickShareMinBytes : 0);
   return {
     maxBytes: Math.floor(Math.max(minBytes, Math.min(shareBytes, databaseBytes + spareBytes - marginBytes))),
     mustGiveWay: spareBytes < marginBytes / 2 && databaseBytes > 2 * minBytes,

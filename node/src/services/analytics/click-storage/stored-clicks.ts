@@ -131,7 +131,7 @@ export function unfolded(entries: readonly StoredEntry[], { isErased, position }
   return isErased ? [] : entries.filter((entry) => entry.position > position);
 }
 
-function headOf(series: string, record: RecordEntry | undefined): ClickHead {
+export function headOf(series: string, record: RecordEntry | undefined): ClickHead {
   const { totals, folded } = decodeSeriesHead(record?.value);
   const { position = 0, visits: foldedVisits = 0 } = folded ?? {};
   const isErased = isErasedHead(record?.value);

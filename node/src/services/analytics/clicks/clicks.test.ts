@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { hmacSha256 } from '../../../adapters/hmac.ts';
+import { seriesPerBlock } from '../../../ports/click-store.ts';
 import { callWithin } from '../../../ports/deadline.ts';
 import { newImportExportService } from '../../links/import-export/import-export.ts';
 import type { ImportedLink } from '../../links/import-export/imported-link.ts';
 import { newLinksService } from '../../links/links.ts';
+import { readLinks } from '../../links/search/read-links.ts';
 import { fakeDependencies } from '../../testing/fake-shards.ts';
 import { memorySearch } from '../../testing/memory-search.ts';
 import { dayMs } from '../click-storage/click-series.ts';
@@ -14,22 +18,30 @@ import { ruleIdOf } from '../click-storage/combinations.ts';
 import { SharedReports } from '../shared-reports/shared-reports.ts';
 import { ClickService } from './clicks.ts';
 import type { ClickQuery } from './clicks.ts';
+import { updateIntervalMs } from './index/click-index.ts';
+import { newClickReader } from './query/click-reader.ts';
 import { clickCluster, nowMs, options, person } from './testing/click-cluster.ts';
 import { storeDailySums } from './testing/recorded-daily-sums.ts';
+import { TestIndex } from './testing/test-index.ts';
 
 const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };
 const url = 'https://example.com/';
 const day = { interval: 'day', top: 100, includePrevious: true } as const;
 const times = <T>(length: number, make: (i: number) => T): T[] => Array.from({ length }, (_, i) => make(i));
 
-/** `clicks` treats a selection of more than four links as large, whereas `listing` reads every match. */
-function setUp({ maxLinks = 10_000, visitedLinks = 1000, keepDays = 0 } = {}) {
-  const { shards, tools, reader, record, fold } = clickCluster();
+/** `clicks` treats a selection of more than four links as large. `listing` has no click index. */
+function setUp({ maxLinks = 10_000, hasIndex = true, keepDays = 0 } = {}) {
+  const { shards, tools, reader: rowReader, record, fold } = clickCluster();
+  const index = new TestIndex({
+    ...tools,
+    readLinks: async (codes, reading) => readLinks({ ...tools, historyMs: 30 * dayMs }, codes, reading),
+  });
+  const reader = hasIndex ? newClickReader(tools, index) : rowReader;
   const links = newLinksService(tools, policy);
   const search = memorySearch(tools, maxLinks);
   const dependencies = { ...tools, links, search, reader };
   const settings = { enabled: 'true', keepDays } as const;
-  const clicks = new ClickService({ ...dependencies, sumLimits: { batchLinks: 4, visitedLinks } }, settings);
+  const clicks = new ClickService({ ...dependencies, batchLinks: 4 }, settings);
   const add = async (rows: readonly ImportedLink[]): Promise<void> => {
     shards.nowMs++;
     const filled = rows.map((row) => ({ url, creatorId: 'ann', ...row }));
@@ -46,10 +58,12 @@ function setUp({ maxLinks = 10_000, visitedLinks = 1000, keepDays = 0 } = {}) {
   return {
     shards,
     reader,
+    index,
+    record,
     links,
     search,
     clicks,
-    listing: new ClickService(dependencies, settings),
+    listing: new ClickService({ ...dependencies, reader: rowReader }, settings),
     reports,
     add,
     visit,
@@ -80,10 +94,9 @@ async function imported(limits?: Parameters<typeof setUp>[0]) {
   return cluster;
 }
 
-test('ranks links by their clicks in the period, and reads none without a visit in it', async () => {
+test('ranks links by their clicks in the period, without listing them', async () => {
   const { clicks, search } = await imported();
   const listed = vi.spyOn(search, 'links');
-  const read = vi.spyOn(search, 'byCodes');
   expect(await clicks.stats({ interval: 'day', top: 2 }, options)).toMatchObject({
     topLinks: [
       { link: { code: 'z11' }, clicks: 12 },
@@ -103,32 +116,66 @@ test('ranks links by their clicks in the period, and reads none without a visit 
     caveats: [],
   });
   expect(listed).not.toHaveBeenCalled();
-  expect(read.mock.calls.flatMap(([codes]) => codes)).toHaveLength(12);
 });
 
-test.each([
-  ['before', 40, true],
-  ['after', 0, true],
-  ['after', 0, false],
-])('visits %s the period (%i days ago, folded: %s) do not displace its links', async (_, daysAgo, isFolded) => {
-  const { clicks, search, shards, add, visit, fold } = setUp();
-  await add(times(20, (i) => ({ code: `a${i}`, tags: ['t'] })));
-  await visit('a0', 1, 10);
+test('the index and a listing agree on more links and destinations than one block has', async () => {
+  const { clicks, listing, links, add, record, fold } = setUp();
+  const codes = times(seriesPerBlock + 100, (i) => `${i % 2 === 0 ? 'a' : 'z'}${i}`);
+  const urlOf = (i: number): string => `${url}${i % 700}?utm_campaign=c${i % 2}`;
+  const rows = codes.map((code, i) => ({ code, url: urlOf(i), tags: [`t${i % 3}`] }));
+  while (rows.length > 0) await add(rows.splice(0, 1000));
+  const all = await Promise.all(
+    codes.map(async (code) => links.get(code, { ...options, consistency: 'linearizable' })),
+  );
+  const visits = all.map((link) => ({ link, visitor: person, atMs: nowMs, destinationId: ruleIdOf(link.url) }));
+  await record(visits);
   await fold();
-  for (let i = 1; i < 20; i++) await visit(`a${i}`, 2, daysAgo);
-  if (isFolded) await fold();
-  const byCodes = search.byCodes.bind(search);
-  vi.spyOn(search, 'byCodes').mockImplementation(async (codes) => {
-    shards.nowMs += 500 * codes.length;
-    return byCodes(codes, options);
+  await record(visits.filter((_, i) => i % 31 === 0));
+  for (const selector of [{ currentLinks: true }, { tag: 't1' }, { utmCampaign: 'c1' }]) {
+    const query = { ...day, ...selector };
+    const expected = await listing.stats(query, options);
+    expect(expected).toMatchObject({ topLinks: { length: 100 }, destinations: { length: 101 }, caveats: [] });
+    expect(await clicks.stats(query, options)).toEqual(expected);
+  }
+});
+
+test('a large report waits for the first build of the index', async () => {
+  const { clicks, index, search, shards } = await imported();
+  const summarize = search.summarize.bind(search);
+  const gate = Promise.withResolvers<void>();
+  vi.spyOn(search, 'summarize').mockImplementationOnce(async (query) => {
+    const found = await summarize(query, options);
+    shards.gate = gate.promise;
+    return { ...found, summary: { ...found.summary, links: 100_000 } };
   });
-  const date = { ms: nowMs - 10 * dayMs, isDate: true };
-  const stats = async (tag?: string) =>
-    clicks.stats({ ...day, from: date, to: date, tag }, callWithin(fakeDependencies(shards).clock, 5000));
-  const exact = { period: { clicks: 1 }, topLinks: [{ link: { code: 'a0' } }], topTags: [{ clicks: 1 }] };
-  expect(await stats()).toMatchObject({ ...exact, caveats: [] });
-  // The all-time total of a tag needs the other links too.
-  expect(await stats('t')).toMatchObject({ ...exact, caveats: ['linksOmitted'] });
+  const listed = vi.spyOn(search, 'links');
+  const stats = clicks.stats({ ...day, tag: 'even' }, options);
+  await expect.poll(() => existsSync(index.directory)).toBe(true);
+  await index.timers.advance(3000);
+  gate.resolve();
+  expect(await stats).toMatchObject({ period: { clicks: 36 }, coverage: { links: 100_000 }, caveats: [] });
+  expect(listed).not.toHaveBeenCalled();
+});
+
+test('the files of the index keep nothing of a former owner, a removed tag or a purged link', async () => {
+  const { clicks, index, links, add, visit } = setUp();
+  const campaign = `${url}?utm_campaign=secret-campaign`;
+  await add([
+    { code: 'secret-code', url: campaign },
+    { code: 'kept', creatorId: 'secret-owner', tags: ['secret-tag'] },
+  ]);
+  for (const code of ['secret-code', 'kept']) await visit(code, 1);
+  const secrets = (): readonly string[] =>
+    readdirSync(index.directory).flatMap(
+      (name) => readFileSync(join(index.directory, name), 'latin1').match(/secret-[a-z]+/g) ?? [],
+    );
+  await clicks.stats(day, options);
+  expect(new Set(secrets()).size).toBe(4);
+  await links.purge('secret-code', options);
+  await links.update('kept', { tags: [] }, options);
+  await links.transfer('kept', 'ann', options);
+  await index.timers.advance(updateIntervalMs);
+  expect(secrets()).toEqual([]);
 });
 
 test('ranks the links whose visits are in daily sums', async () => {
@@ -189,50 +236,36 @@ test('a large shared report reveals nothing of blocked links, other owners or ot
   });
 });
 
-test('beyond its limit, a query prefers recently visited and often clicked links, and says how much is missing', async () => {
-  const { clicks } = await imported({ visitedLinks: 4 });
-  expect(await clicks.stats({ ...day, tag: 'all' }, options)).toMatchObject({
-    period: { clicks: 33 },
-    allTime: { clicks: 4133 },
-    coverage: { links: 4, complete: false, overLimit: { links: 55, total: 55_043, complete: true } },
+/** Lets a listing read four links, after which reading more fails with this delay. */
+async function interrupted(query: Partial<ClickQuery>, delayMs: number) {
+  const { clicks, reader, shards, visit } = await imported({ hasIndex: false });
+  await visit('z59', 500);
+  const sum = reader.sum.bind(reader);
+  let batches = 0;
+  vi.spyOn(reader, 'sum').mockImplementation(async (one) => {
+    if (one.mayBePartial || batches++ === 0) return sum(one, options);
+    shards.nowMs += delayMs;
+    throw new ServiceError('unavailable', 'no response');
+  });
+  return clicks.stats({ ...day, ...query }, callWithin(fakeDependencies(shards).clock, 5000));
+}
+
+test('a listing that runs out of time says how much is missing, but other failures are errors', async () => {
+  await expect(interrupted({ tag: 'all' }, 0)).rejects.toThrow('no response');
+  expect(await interrupted({ tag: 'all' }, 3500)).toMatchObject({
+    period: { clicks: 500 },
+    coverage: { links: 4, complete: false, overLimit: { links: 55, total: 55_176, complete: true } },
     caveats: ['linksOmitted', 'topLinksIncomplete'],
   });
 });
 
-test('later single visits to many links do not displace the most clicked link', async () => {
-  const { clicks, visit } = await imported({ visitedLinks: 4 });
-  for (let i = 31; i < 50; i += 2) await visit(`z${i}`, 1);
-  expect((await clicks.stats({ ...day, top: 1 }, options)).topLinks).toMatchObject([{ link: { code: 'z11' } }]);
-});
-
 test('reports the top links as incomplete only if a link that was not read could rank among them', async () => {
-  const { clicks, visit } = await imported({ visitedLinks: 4 });
-  await visit('z11', 500);
-  expect((await clicks.stats({ ...day, top: 1 }, options)).caveats).toEqual([]);
-  expect((await clicks.stats({ ...day, top: 1, creatorId: 'ann', currentLinks: false }, options)).caveats).toEqual([
-    'topLinksIncomplete',
-  ]);
-  expect((await clicks.stats({ ...day, top: 2 }, options)).caveats).toEqual(['topLinksIncomplete']);
-});
-
-test('a query that runs out of time returns the links that it has summed, but other failures are errors', async () => {
-  const { clicks, reader, shards } = await imported();
-  const sum = reader.sum.bind(reader);
-  const failAfter = async (ms: number) => {
-    vi.spyOn(reader, 'sum')
-      .mockImplementationOnce(sum)
-      .mockImplementationOnce(async () => {
-        shards.nowMs += ms;
-        throw new ServiceError('unavailable', 'no response');
-      });
-    return clicks.stats({ ...day, tag: 'all' }, callWithin(fakeDependencies(shards).clock, 5000));
-  };
-  await expect(failAfter(0)).rejects.toThrow('no response');
-  expect(await failAfter(3500)).toMatchObject({ period: { clicks: 33 }, coverage: { overLimit: { links: 55 } } });
+  expect((await interrupted({ top: 1 }, 3500)).caveats).toEqual([]);
+  expect((await interrupted({ top: 2 }, 3500)).caveats).toEqual(['topLinksIncomplete']);
 });
 
 test('links beyond the rows of one read are summed by the next, and the top referrers stay exact', async () => {
-  const { clicks, reader, add, visit } = setUp();
+  const { clicks, reader, add, visit } = setUp({ hasIndex: false });
   await add([
     { code: 'a', tags: ['t'] },
     { code: 'b', tags: ['t'] },
@@ -287,10 +320,26 @@ test.each([
   expect(rows.filter((row) => row.clicks > 0)).toMatchObject([{ link: { code: 'a0' }, clicks: 5 }]);
 });
 
-test("an owner's report keeps its meaning if links are omitted or time runs out", async () => {
-  const { clicks, search } = await imported({ visitedLinks: 4 });
+test("an owner's report fails instead of omitting the links that it has no time to read", async () => {
+  await expect(interrupted({ creatorId: 'ann' }, 3500)).rejects.toThrow('without the click index');
+});
+
+test("an owner's report has all clicks even if their links cannot be counted", async () => {
+  const { clicks, search } = await imported();
+  const query = { ...day, creatorId: 'ann' };
+  const { period, topLinks } = await clicks.stats(query, options);
+  const summarize = search.summarize.bind(search);
+  vi.spyOn(search, 'summarize').mockImplementation(async (one) => ({
+    ...(await summarize(one, options)),
+    summary: { links: 0, imported: 0 },
+    complete: false,
+  }));
+  expect(await clicks.stats(query, options)).toMatchObject({ period, topLinks, caveats: ['importsOmitted'] });
+});
+
+test("an owner's report keeps its meaning if time runs out", async () => {
+  const { clicks, search } = await imported();
   const query = { interval: 'day', creatorId: 'ann' } as const;
-  expect(await clicks.stats(query, options)).toMatchObject({ coverage: { basis: 'links' }, caveats: ['linksOmitted'] });
   vi.spyOn(search, 'summarize').mockRejectedValueOnce(new ServiceError('timeout', 'deadline exceeded'));
   await expect(clicks.stats(query, options)).rejects.toMatchObject({ kind: 'timeout' });
   vi.spyOn(search, 'summarize').mockRejectedValueOnce(new ServiceError('searchDisabled', 'search is disabled'));

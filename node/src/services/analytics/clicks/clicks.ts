@@ -172,16 +172,17 @@ export class ClickService {
       this.#completeness(totals.partial),
     ]);
     const ranking = rankingOf(query.top, examined, isWholeCluster(query, options) ? stats.clicks : Infinity);
+    const hasImports = isOfLinks || query.includeImported !== false;
     const applies: Readonly<Partial<Record<Caveat, boolean>>> = {
       ...Object.fromEntries(caveats.map((caveat) => [caveat, true])),
       totalsUnfiltered: !new Matcher(filter).isEmpty || totals.hasOtherTargets,
       destinationAssumed: totals.selectsAssumed,
       retention: period.fromMs < firstDay * dayMs,
-      linksOmitted: !totals.isComplete,
-      importsOmitted: !isOfLinks && query.includeImported !== false && !imports.isComplete,
+      linksOmitted: !totals.hasAllVisits,
+      importsOmitted: hasImports && totals.hasAllVisits && !imports.isComplete,
       topLinksIncomplete: ranking?.isExact === false,
     };
-    const imported = isOfLinks || query.includeImported !== false ? imports.imported : 0;
+    const imported = hasImports ? imports.imported : 0;
     return {
       allTime: { ...allTime, clicks: allTime.clicks + imported },
       imported: imports.imported,
@@ -292,7 +293,7 @@ export class ClickService {
   /** Sums the links of a creator or the cluster for `top`. Other figures need no links, so a failure only empties it. */
   async #rank(selector: ClickQuery, sums: Sums, options: ClickOptions): Promise<SelectionTotals | undefined> {
     if (selector.top === undefined) return undefined;
-    const request = { selector, sums: { ...sums, includePrevious: false }, isPeriodOnly: true };
+    const request = { selector, sums: { ...sums, includePrevious: false } };
     const ranking = shortened(this.#dependencies.clock, options, { share: 0.9 });
     const totals = await sumLinks(this.#dependencies, request, ranking).catch(asServiceError);
     return totals instanceof ServiceError ? undefined : totals;
@@ -308,7 +309,7 @@ export class ClickService {
   }
 
   /** These figures only explain the statistics, so a failure reduces them to lower bounds of zero. */
-  async #excluded(selector: LinkSelector, sums: Sums, totals: LinkTotals, options: ClickOptions) {
+  async #excluded(selector: LinkSelector, sums: Sums, totals: SelectionTotals, options: ClickOptions) {
     const half = this.#half(options);
     const unknown = (error: unknown): ExcludedLinks => {
       asServiceError(error);
@@ -316,7 +317,7 @@ export class ClickService {
     };
     const [deleted, overLimit] = await Promise.all([
       deletedLinks(this.#dependencies, selector, sums, half).catch(unknown),
-      totals.isComplete ? undefined : linksOverLimit(this.#dependencies, selector, totals, half).catch(unknown),
+      totals.hasAllVisits ? undefined : linksOverLimit(this.#dependencies, selector, totals, half).catch(unknown),
     ]);
     return { deleted, overLimit };
   }
@@ -324,7 +325,8 @@ export class ClickService {
   async #name(rules: readonly Share[], examined: LinkTotals | undefined, options: ClickOptions) {
     if (examined === undefined) return { rules, destinations: undefined };
     const links = examined.ranked.map(({ link }) => link);
-    const top = withRemainder(examined.destinations.slice(0, namesMax), omitted, sumOf(examined.destinations));
+    const named = examined.destinations.filter(({ name }) => name !== omitted);
+    const top = withRemainder(named.slice(0, namesMax), omitted, sumOf(examined.destinations));
     const listed = new Set(rules.map(({ name }) => name));
     const seriesByRule = [...examined.seriesByRule].filter(([name]) => listed.has(name));
     const names = await destinationNames(this.#dependencies, links, seriesByRule, options);

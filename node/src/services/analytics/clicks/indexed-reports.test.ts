@@ -145,8 +145,7 @@ class History {
     const caller = { ...options, ifCreator: this.pick([undefined, 'bob']), mayReadHistory: this.pick([true, false]) };
     const excludesBlocked = this.pick([true, false]);
     const statsOf = async (reader: ClickReader, batchLinks: number) => {
-      const sumLimits = { batchLinks, visitedLinks: 1000 };
-      const all = new ClickService({ ...node, reader, sumLimits }, { enabled: 'true', keepDays: node.keepDays });
+      const all = new ClickService({ ...node, reader, batchLinks }, { enabled: 'true', keepDays: node.keepDays });
       return (excludesBlocked ? all.within(() => true) : all).stats(query, caller);
     };
     const expected = await statsOf(rows, 100);

@@ -34,9 +34,8 @@ async function setUp(indexSettings: Partial<IndexTools> = {}, importedOfZ = 0) {
     ...indexSettings,
   });
   const rows = new ClickService({ ...tools, links, search, reader: newClickReader(tools) }, settings);
-  const sumLimits = { batchLinks: 4, visitedLinks: 1000 };
   const indexed = new ClickService(
-    { ...tools, links, search, reader: newClickReader(tools, index), sumLimits },
+    { ...tools, links, search, reader: newClickReader(tools, index), batchLinks: 4 },
     settings,
   );
   const link = { url: spring, creatorId: 'ann', tags: ['red'] };
@@ -57,15 +56,15 @@ async function setUp(indexSettings: Partial<IndexTools> = {}, importedOfZ = 0) {
   return { shards, clock: tools.clock, links, search, index, indexed, stats };
 }
 
-test('reads only the links without visits, and searches for none if all have visits', async () => {
-  const { shards, links, search, indexed, stats } = await setUp();
+test('lists only the links without visits, and searches for none if all have visits', async () => {
+  const { links, search, indexed, stats } = await setUp();
   expect(await stats(byTag)).toMatchObject({ allTime: { clicks: 1005 }, imported: 1000, coverage: { links: 3 } });
-  const read = vi.spyOn(shards, 'read');
-  await indexed.stats(byTag, options);
-  const operations = read.mock.calls.flatMap(([, some]) => some);
-  expect(operations.flatMap((one) => (one.type === 'link' ? [one.code] : []))).toEqual(['unvisited']);
-  await links.purge('unvisited', options);
   const listed = vi.spyOn(search, 'links');
+  await indexed.stats(byTag, options);
+  const pages = listed.mock.settledResults.flatMap((one) => (one.type === 'fulfilled' ? one.value.links : []));
+  expect(pages).toMatchObject([{ code: 'unvisited' }]);
+  await links.purge('unvisited', options);
+  listed.mockClear();
   expect(await indexed.stats(byTag, options)).toMatchObject({ allTime: { clicks: 5 }, coverage: { links: 2 } });
   expect(listed).not.toHaveBeenCalled();
 });
@@ -125,14 +124,14 @@ test('if time runs out while links without visits are listed, only the all-time 
     return list(query, options);
   });
   const stats = await indexed.stats({ interval: 'day', top: 10, utmCampaign: 'none' }, callWithin(clock, 5000));
-  expect(stats).toMatchObject({ imported: 0, caveats: ['totalsUnfiltered', 'linksOmitted'] });
+  expect(stats).toMatchObject({ imported: 0, caveats: ['totalsUnfiltered', 'importsOmitted'] });
 });
 
 test('asks an index that declines only once, and then reads the rows', async () => {
   const counted: string[] = [];
   const add = (name: string, ..._rest: unknown[]): void => void counted.push(name);
   const { index, stats } = await setUp({ metrics: { ...noMetrics, add } });
-  index.hasSpace = false;
+  index.budget = { ...index.budget, mustGiveWay: true };
   expect(await stats(byTag)).toMatchObject({ period: { clicks: 5 } });
   expect(counted.filter((name) => name === 'shortlink_node_click_index_reads_total')).toHaveLength(1);
 });

@@ -15,7 +15,7 @@ import type { SelectedLink } from '../query/link-selection.ts';
 import type { PeriodCounts } from '../query/period-sums.ts';
 import { selectsAssumed, utmShares } from '../query/target-shares.ts';
 import type { LinkTargets } from '../query/target-shares.ts';
-import { idOfTarget, idOfUrl, targetFilters, utmOfTargets } from '../read/attribution.ts';
+import { idOfTarget, idOfUrl, targetFilters, factsOf, utmOfTarget } from '../read/attribution.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
 import type { Period } from '../read/click-period.ts';
 import { continuedLink, exportedLinks } from './export-links.ts';
@@ -68,7 +68,7 @@ export async function exportLinkRows(request: ExportRequest, cursor: string | un
       const { clicks, bots, previews } = counts.allTime;
       // The series of a purged link is empty.
       if (link.fields === undefined && clicks + bots + previews === 0) return [];
-      const utm = link.fields && utmOfPeriod({ link: link.fields, targets: counts.targets });
+      const utm = link.fields && utmOfPeriod(link.fields, counts.targets);
       return [{ ...counts, link, utm, allTime: clicks + importedClicks(link.fields ?? {}) }];
     });
     const assumed = assumptions(request, page.links, (one) => bySeries.get(one)?.targets ?? []);
@@ -120,14 +120,12 @@ async function rowsOf(
 ): Promise<CombinationRow[]> {
   const seriesByRule = new Map(combinations.map(({ rule, series }) => [rule, series]));
   const names = await destinationNames(request, keptLinks(links), seriesByRule, request.options);
-  const bySeries = new Map(
-    links.map((link) => [linkSeries(link), { link, utmOfTarget: link.fields && utmOfTargets(link.fields) }]),
-  );
+  const bySeries = new Map(links.map((link) => [linkSeries(link), link]));
   return combinations.map(({ series, target, ...stored }) => {
     const lacking = detailColumns.filter((name) => stored[name] === omitted);
-    const { link, utmOfTarget } = defined(bySeries.get(series), 'the link of a series');
+    const link = defined(bySeries.get(series), 'the link of a series');
     const id = idOfTarget(target, link.fields === undefined ? omitted : idOfUrl(link.fields.url));
-    const utm = utmOfTarget?.(target);
+    const utm = link.fields && utmOfTarget(factsOf(link.fields), target);
     const row = {
       ...stored,
       rule: names.rule(stored.rule).name,
@@ -148,9 +146,9 @@ function keptLinks(links: readonly ExportedLink[]): SelectedLink[] {
 }
 
 /** Lists the values that the clicks had, or else those of the link's URL. */
-function utmOfPeriod(one: LinkTargets): UtmValues {
-  const shares = utmShares([one]);
-  const current = utmOf(one.link.url);
+function utmOfPeriod(link: SelectedLink, targets: LinkTargets['targets']): UtmValues {
+  const shares = utmShares([{ link: factsOf(link), targets }]);
+  const current = utmOf(link.url);
   return byUtmField((field) => shares[field].map(({ name }) => name).join(',') || current[field]);
 }
 
@@ -159,7 +157,7 @@ function assumptions(
   links: readonly ExportedLink[],
   targetsOf: (series: string) => LinkTargets['targets'],
 ): Caveat[] {
-  const all = keptLinks(links).map((link) => ({ link, targets: targetsOf(linkSeries(link)) }));
+  const all = keptLinks(links).map((link) => ({ link: factsOf(link), targets: targetsOf(linkSeries(link)) }));
   return selectsAssumed(selector, all) ? ['destinationAssumed'] : [];
 }
 

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of the click index that is in memory: its series with their links, and the terms to which cells refer.
+// Describes the contents of the click index: its series with their links, which are read from the file when they are
+// needed, and the terms to which cells refer, which are also in memory.
+import { defined } from '@shortlink/common/assert.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { ClickPosition } from '../../../../core/statemachine/rows/click-position.ts';
 import { clusterSeriesId } from '../../../../ports/click-store.ts';
 import type { ClickStore, StoredList } from '../../../../ports/click-store.ts';
-import { linkOfSeries } from '../../../shared/link-series.ts';
+import { linkOfSeries, linkSeries } from '../../../shared/link-series.ts';
 import { overviewSeries } from '../../click-storage/click-series.ts';
 import type { KindCounts } from '../../click-storage/click-series.ts';
-import type { SelectedLink } from '../query/link-selection.ts';
-import { destinationsOfLink } from '../read/attribution.ts';
+import { LinkPages } from './link-pages.ts';
 import { withoutSeries } from './part-format.ts';
 
 /** Describes the parts of a series, and is stored with them. */
@@ -25,33 +26,44 @@ export interface RowCopy {
   targets: readonly string[];
 }
 
+/** A copy of a stored series. `Catalog.save` stores its changes. */
 export interface IndexedSeries {
   readonly id: number;
   readonly series: string;
-  /** Undefined for the cluster. */
-  readonly code: string | undefined;
   readonly copy: RowCopy;
-  head: (KindCounts & { readonly position: ClickPosition }) | undefined;
-  /** Undefined if the link is no longer kept. */
-  link: SelectedLink | undefined;
+  head: KindCounts & { readonly position: ClickPosition };
   /** When the link must be read again. */
   linkUntilMs: number | undefined;
 }
 
-export interface IndexLimits {
-  readonly fileBytes: number;
-  readonly memoryBytes: number;
+/** What a report needs of a series. */
+export interface SeriesTotals {
+  readonly id: number;
+  readonly targets: readonly string[];
+  allTime: KindCounts;
 }
 
-export class IndexLimitError extends Error {
-  override readonly name = 'IndexLimitError';
-}
+/** The stored form of a series. */
+type State = readonly [
+  id: number,
+  clicks: number,
+  bots: number,
+  previews: number,
+  targets: readonly string[],
+  seriesRevision: Revision,
+  position: number | string,
+  copiedRevision: Revision | null,
+  tailDay: number,
+  earlierVisits: number,
+  expiresAtMs: number | null,
+  linkUntilMs: number | null,
+];
 
 export const clusterSeries: string = overviewSeries(undefined);
 
-/** Estimates of the heap that objects take, in addition to their texts. */
-const seriesBytes = 400;
-const urlBytes = 350;
+/** The series of the cluster is stored like that of a link with an impossible code. */
+const clusterLink = { code: '', createRevision: 0 };
+/** An estimate of the heap that a term takes, in addition to its text. */
 const termBytes = 80;
 
 export function isIndexed(series: string): boolean {
@@ -60,87 +72,104 @@ export function isIndexed(series: string): boolean {
 
 export class Catalog {
   readonly store: ClickStore;
+  readonly links: LinkPages;
   readonly profiles: TermList;
   readonly countries: TermList;
   readonly referrers: TermList;
-  readonly #limits: IndexLimits;
-  readonly #series = new Map<string, IndexedSeries>();
-  #lastId = clusterSeriesId;
-  #linkBytes = 0;
 
-  constructor(store: ClickStore, limits: IndexLimits) {
+  constructor(store: ClickStore) {
     this.store = store;
-    this.#limits = limits;
+    this.links = new LinkPages(store);
     this.profiles = new TermList(store, 'profiles');
     this.countries = new TermList(store, 'countries');
     this.referrers = new TermList(store, 'referrers');
-    for (const [id, value] of store.items('series')) {
-      const { series, copy } = JSON.parse(value) as Pick<IndexedSeries, 'series' | 'copy'>;
-      this.#insert(id, series, copy);
-    }
   }
 
-  get series(): ReadonlyMap<string, IndexedSeries> {
-    return this.#series;
+  get termBytes(): number {
+    return this.profiles.bytes + this.countries.bytes + this.referrers.bytes;
   }
 
-  get lastId(): number {
-    return this.#lastId;
+  /** The series must satisfy `isIndexed`. */
+  find(series: string): IndexedSeries | undefined {
+    return this.withCode((linkOfSeries(series) ?? clusterLink).code).find((one) => one.series === series);
   }
 
+  /** Returns the series of all links that have had a code. */
+  withCode(code: string): readonly IndexedSeries[] {
+    return this.store
+      .statesOfCode(code)
+      .map((state) => decodeSeries(state, (_, createRevision) => linkSeries({ code, createRevision })));
+  }
+
+  /** Returns the next series whose link must be read again, or whose rows may have expired. */
+  due(nowMs: number, afterId: number, limit: number): readonly IndexedSeries[] {
+    return this.store
+      .dueStates(nowMs, afterId, limit)
+      .map((state) => decodeSeries(state, (id) => this.links.seriesOf(id)));
+  }
+
+  /** Adds the targets and totals to each series. */
+  withTotals<T extends Pick<IndexedSeries, 'id' | 'series'>>(
+    selected: readonly T[],
+  ): (SeriesTotals & { readonly series: string; readonly of: T })[] {
+    const states = JSON.parse(this.store.states(selected.map(({ id }) => id))) as readonly State[];
+    return selected.map((of, i) => {
+      const [id, clicks, bots, previews, targets] = defined(states[i], 'the state of a series');
+      return { id, series: of.series, targets, allTime: { clicks, bots, previews }, of };
+    });
+  }
+
+  /** The caller must save the series. */
   add(series: string): IndexedSeries {
+    const link = linkOfSeries(series);
+    const id = link === undefined ? clusterSeriesId : this.store.lastSeriesId + 1;
+    this.store.addSeries(id, (link ?? clusterLink).code);
+    if (link !== undefined) this.links.set(id, series, undefined);
     const copy = { revision: undefined, tailDay: 0, earlierVisits: 0, expiresAtMs: undefined, targets: [] };
-    return this.#insert(series === clusterSeries ? clusterSeriesId : this.#lastId + 1, series, copy);
+    return { id, series, copy, head: { clicks: 0, bots: 0, previews: 0, position: 0 }, linkUntilMs: 0 };
   }
 
-  save({ id, series, copy }: IndexedSeries): void {
-    this.store.setItem('series', id, JSON.stringify({ series, copy }));
+  save({ id, series, copy, head, linkUntilMs }: IndexedSeries): void {
+    const state: State = [
+      id,
+      head.clicks,
+      head.bots,
+      head.previews,
+      copy.targets,
+      (linkOfSeries(series) ?? clusterLink).createRevision,
+      typeof head.position === 'number' ? head.position : String(head.position),
+      copy.revision ?? null,
+      copy.tailDay,
+      copy.earlierVisits,
+      copy.expiresAtMs ?? null,
+      linkUntilMs ?? null,
+    ];
+    const dueMs = Math.min(copy.expiresAtMs ?? Infinity, linkUntilMs ?? Infinity);
+    this.store.setSeries(id, JSON.stringify(state), dueMs === Infinity ? undefined : dueMs);
   }
 
-  erase(indexed: IndexedSeries): void {
-    this.store.deleteParts(indexed.id, 0, withoutSeries);
-    this.store.setItem('series', indexed.id, undefined);
-    this.setLink(indexed, undefined);
-    this.#series.delete(indexed.series);
+  erase({ id }: IndexedSeries): void {
+    this.store.deleteParts(id, 0, withoutSeries);
+    this.store.deleteSeries(id);
+    if (id !== clusterSeriesId) this.links.erase(id);
   }
 
-  setLink(indexed: IndexedSeries, link: SelectedLink | undefined): void {
-    this.#linkBytes -= bytesOfLink(indexed.link);
-    // V8 can give each result of a spread its own shape. Copies share one, which saves memory and speeds up selections.
-    indexed.link = link && (Object.fromEntries(Object.entries(link)) as SelectedLink);
-    this.#linkBytes += bytesOfLink(indexed.link);
-  }
-
-  /** @throws IndexLimitError unless the catalog fits, even with `newLinks` more */
-  checkMemory(newLinks = 0): void {
-    const terms = this.profiles.bytes + this.countries.bytes + this.referrers.bytes;
-    const series = this.#series.size * seriesBytes + newLinks * (seriesBytes + urlBytes);
-    if (terms + series + this.#linkBytes > this.#limits.memoryBytes)
-      throw new IndexLimitError('the visited links and their referrers exceed their share of node.memoryBytes');
-  }
-
-  /** Drops the oldest days until the file fits. @throws IndexLimitError */
-  trim(today: number): void {
-    this.checkMemory();
-    while (this.store.bytes > this.#limits.fileBytes) {
-      const oldest = this.store.oldestDay() ?? today;
-      if (oldest >= today) throw new IndexLimitError('the clicks of one day exceed clicks.indexBytes');
-      this.store.dropBefore(oldest + 1);
-    }
-  }
-
-  #insert(id: number, series: string, copy: RowCopy): IndexedSeries {
-    const code = linkOfSeries(series)?.code;
-    const indexed = { id, series, code, copy, head: undefined, link: undefined, linkUntilMs: 0 };
-    this.#series.set(series, indexed);
-    this.#lastId = Math.max(this.#lastId, id);
-    return indexed;
+  commit(): void {
+    this.links.flush();
+    this.store.commit();
   }
 }
 
-/** It also parses the link's URLs, so that the first report does not parse all of them at once. */
-function bytesOfLink(link: SelectedLink | undefined): number {
-  return link === undefined ? 0 : JSON.stringify(link).length + destinationsOfLink(link).length * urlBytes;
+function decodeSeries(state: string, seriesOf: (id: number, revision: Revision) => string): IndexedSeries {
+  const [id, clicks, bots, previews, targets, createRevision, position, ...rest] = JSON.parse(state) as State;
+  const [revision, tailDay, earlierVisits, expiresAtMs, linkUntilMs] = rest;
+  return {
+    id,
+    series: id === clusterSeriesId ? clusterSeries : seriesOf(id, createRevision),
+    copy: { revision: revision ?? undefined, tailDay, earlierVisits, expiresAtMs: expiresAtMs ?? undefined, targets },
+    head: { clicks, bots, previews, position: typeof position === 'number' ? position : BigInt(position) },
+    linkUntilMs: linkUntilMs ?? undefined,
+  };
 }
 
 /** Numbers terms in the order of their first use. */
@@ -154,14 +183,14 @@ class TermList {
   constructor(store: ClickStore, list: StoredList) {
     this.#store = store;
     this.#list = list;
-    for (const [, value] of store.items(list)) this.#append(value);
+    for (const value of store.terms(list)) this.#append(value);
   }
 
   numberOf(term: string): number {
     const known = this.#numbers.get(term);
     if (known !== undefined) return known;
     const value = JSON.stringify(term);
-    this.#store.setItem(this.#list, this.terms.length, value);
+    this.#store.addTerm(this.#list, this.terms.length, value);
     return this.#append(value);
   }
 

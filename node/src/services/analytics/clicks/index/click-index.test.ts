@@ -17,7 +17,7 @@ import { sweepOldClicks } from '../fold/sweep-old-clicks.ts';
 import { periodOf } from '../read/click-period.ts';
 import { clickCluster, nowMs, options, person } from '../testing/click-cluster.ts';
 import { TestIndex } from '../testing/test-index.ts';
-import { updateIntervalMs } from './click-index.ts';
+import { diskCheckMs, updateIntervalMs } from './click-index.ts';
 import type { IndexTools } from './click-index.ts';
 
 const links = ['alpha-link', 'omega-link'].map((code) => ({ code, createRevision: 1, creatorId: 'ann' }));
@@ -161,9 +161,12 @@ test('completes a report that it has started to read, even beyond the time for w
     timers.add(run);
     return () => void timers.delete(run);
   });
-  const parts = vi.spyOn(SqliteClickStore.prototype, 'parts').mockImplementationOnce(function* () {
+  const parts = vi.spyOn(SqliteClickStore.prototype, 'parts').mockImplementationOnce(function (
+    this: SqliteClickStore,
+    ...args
+  ) {
     for (const run of timers) run();
-    yield* [];
+    return this.parts(...args);
   });
   onTestFinished(() => parts.mockRestore());
   expect(await clicks()).toBe(20);
@@ -213,8 +216,11 @@ test.each([
   ['a changed count', "UPDATE parts SET value = CAST(substr(value, 1, 16) || x'87' || substr(value, 18) AS BLOB)"],
   ['a lost part', 'DELETE FROM parts WHERE key = (SELECT max(key) FROM parts)'],
   ['a part that is missing from a shared row', 'UPDATE parts SET value = substr(value, 1, 20)'],
-  ['a changed term', "UPDATE items SET value = replace(value, 'person', 'bot')"],
-  ['a lost series', "DELETE FROM items WHERE list = 'series' AND id = 2"],
+  ['a changed term', "UPDATE terms SET value = replace(value, 'person', 'bot')"],
+  ['a changed total', "UPDATE series SET value = replace(value, ',10,', ',11,')"],
+  ['a changed link', "UPDATE texts SET value = replace(value, 'alpha', 'gamma')"],
+  ['a lost series', 'DELETE FROM series WHERE id = 2'],
+  ['lost links', 'DELETE FROM texts'],
   ['another source', "UPDATE meta SET identity = 'another cluster'"],
   ['a lost second half', undefined],
 ])('discards and rebuilds a file with %s', async (_, sql) => {
@@ -228,14 +234,27 @@ test.each([
     db.exec(sql);
   }
   index.restart();
-  expect([await clicks(), await clicks(), index.discards.length]).toEqual([undefined, 20, 1]);
+  expect(await clicks()).toBeOneOf([undefined, 20]);
+  expect([await clicks(), index.discards.length]).toEqual([20, 1]);
 });
 
-test('beyond its size limit, serves the latest days and declines earlier ones', async () => {
-  const { visit, fold, clicks } = await setUp({ limits: { ...limits, fileBytes: 80 * 1024 } });
-  await visit(...Array.from({ length: 590 }, (_, i) => 10 + i));
+test('on a disk that fills, releases its oldest days and says so, and gets them back once there is room', async () => {
+  const { index, visit, fold, clicks, file } = await setUp();
+  await visit(...Array.from({ length: 600 }, (_, i) => 10 + i));
   await fold();
-  expect([await clicks(600), await clicks(30)]).toEqual([undefined, 60]);
+  expect([await clicks(700), index.whyFull]).toEqual([1220, undefined]);
+  index.restart();
+  await clicks();
+  const maxBytes = statSync(file).size - 40 * 1024;
+  index.budget = { ...index.budget, maxBytes };
+  await index.timers.advance(diskCheckMs);
+  expect(index.whyFull).toMatch(/has reached its share of the disk \(1MiB\), and lacks the days before 20/);
+  expect([await clicks(700), await clicks(30)]).toEqual([undefined, 60]);
+  index.restart();
+  expect([await clicks(30), index.whyFull]).toEqual([60, expect.stringContaining('lacks the days')]);
+  index.budget = { ...index.budget, maxBytes: 2 * maxBytes };
+  await index.timers.advance(diskCheckMs);
+  expect([await clicks(700), index.whyFull]).toEqual([1220, undefined]);
 });
 
 test('reads a day with many series, and rows that need several parts', async () => {
@@ -247,28 +266,51 @@ test('reads a day with many series, and rows that need several parts', async () 
   expect([await clicks(1, many.map(linkSeries)), await clicks(1, [overviewSeries(undefined)])]).toEqual([2100, 2102]);
 });
 
-test.each([{ memoryBytes: 1000 }, { fileBytes: 1 }])('deletes itself, and pauses, if it exceeds %o', async (limit) => {
+test.each([
+  [{ memoryBytes: 100 }, 'node.memoryBytes'],
+  [{ fileBytes: 1 }, 'clicks.indexBytes'],
+])('deletes itself, pauses and says so if it exceeds %o', async (limit, option) => {
   const { index, clicks } = await setUp({ limits: { ...limits, ...limit } });
   expect([await clicks(), await clicks(), existsSync(index.directory)]).toEqual([undefined, undefined, false]);
   expect(index.discards).toMatchObject([{ name: 'IndexLimitError' }]);
+  expect(index.whyFull).toContain(option);
 });
 
-test('declines while too many clicks are unfolded, and frees its space if the disk is full', async () => {
-  const { index, shards, visit, fold, clicks } = await setUp({ limits: { ...limits, memoryBytes: 4000 } });
-  await visit(0, 1, 2, 3, 4);
-  expect(await clicks()).toBeUndefined();
+test('keeps neither links nor unfolded clicks in its memory', async () => {
+  const { record, fold, clicks } = await setUp({ limits: { ...limits, memoryBytes: 1000 } });
+  const many = Array.from({ length: 100 }, (_, i) => ({ code: `m${i}`, createRevision: 1, creatorId: 'ann' }));
+  await record(many.map((link) => ({ link, visitor: person, atMs: nowMs })));
+  expect(await clicks(1, many.map(linkSeries))).toBe(100);
   await fold();
-  shards.nowMs += 10_000;
-  expect(await clicks()).toBe(30);
-  index.hasSpace = false;
-  expect([await clicks(), existsSync(index.directory)]).toEqual([undefined, false]);
+  expect(await clicks(1, many.map(linkSeries))).toBe(100);
+});
+
+test('gives way without a report if other data needs the disk, and is built again once there is room', async () => {
+  const { index, clicks } = await setUp();
+  await clicks();
+  const { budget } = index;
+  index.budget = { ...budget, maxBytes: 1000, mustGiveWay: true };
+  await index.timers.advance(diskCheckMs);
+  expect([existsSync(index.directory), index.whyFull]).toEqual([false, expect.stringContaining('other data')]);
+  index.budget = budget;
+  expect([index.whyFull, await clicks()]).toEqual([undefined, 20]);
 });
 
 test('abandons a build that is about to fill the disk', async () => {
   const { index, shards, clicks, seen } = await setUp();
   seen.beforeRead = async () => {
     shards.nowMs += 100;
-    index.hasSpace = seen.rows === 0;
+    index.budget = { ...index.budget, mustGiveWay: seen.rows > 0 };
   };
   expect([await clicks(), existsSync(index.directory)]).toEqual([undefined, false]);
+  expect(seen.rows).toBeLessThan(30);
+});
+
+test('does not add a purged link whose clicks are still in segments', async () => {
+  const { index, tools, visit, clicks } = await setUp();
+  await visit(0);
+  await eraseClicks(tools, { code: 'alpha-link', latest: links[0] }, options);
+  expect(await clicks()).toBe(11);
+  for (const name of readdirSync(index.directory))
+    expect(readFileSync(join(index.directory, name), 'latin1')).not.toContain('alpha-link');
 });

@@ -23,8 +23,15 @@ export interface CopyTools {
   readonly catalog: Catalog;
   readonly clock: Clock;
   readonly keepDays: number;
-  /** Awaited between steps, so that the thread continues to count visits. */
+  /** Awaited between steps, so that the thread continues to count visits. It may commit, and drop the oldest days. */
   readonly pace: () => Promise<void>;
+}
+
+/** What may have changed in a series, although its head has not. */
+export interface SeriesChange {
+  /** The first day whose rows may have changed. */
+  readonly day?: number | undefined;
+  readonly hasLinkChanged?: boolean | undefined;
 }
 
 interface Outdated {
@@ -45,32 +52,53 @@ const attemptsMax = 5;
 const allDays: Days = { first: 0, end: seriesEndMs / dayMs };
 
 /** @throws ServiceError */
-export async function copySeries(tools: CopyTools, stored: StoredClicks, series: readonly string[]): Promise<void> {
-  let rest = [...series];
-  for (let attempt = 1; rest.length > 0; attempt++) {
+export async function copySeries(
+  tools: CopyTools,
+  stored: StoredClicks,
+  heads: readonly ClickHead[],
+  changeOf: (series: string) => SeriesChange | undefined,
+): Promise<void> {
+  for (let attempt = 1, current = heads; current.length > 0; attempt++) {
     if (attempt > attemptsMax) throw new ServiceError('unavailable', 'the statistics are changing; try again');
-    const outdated = (await stored.heads(rest)).flatMap((head) => applyHead(tools.catalog, head) ?? []);
-    rest = [];
+    const outdated = current.flatMap((head) => applyHead(tools.catalog, head, changeOf(head.series)) ?? []);
+    const rest: string[] = [];
+    await tools.pace();
     for (const batch of withinReads(outdated, allDays)) {
       const pages = await stored.pages(batch.map(({ head, days }) => rowRange(head.series, days)));
       for (const [i, one] of batch.entries())
         if (!(await copyRows(tools, stored, one, defined(pages[i], 'the page of a range')))) rest.push(one.head.series);
     }
+    current = await stored.heads(rest);
   }
 }
 
 /** Returns undefined if no rows need to be read. */
-function applyHead(catalog: Catalog, head: ClickHead): Outdated | undefined {
-  const known = catalog.series.get(head.series);
+function applyHead(
+  catalog: Catalog,
+  head: ClickHead,
+  { day, hasLinkChanged }: SeriesChange = {},
+): Outdated | undefined {
+  const known = catalog.find(head.series);
   if (head.isErased) {
     if (known !== undefined) catalog.erase(known);
     return undefined;
   }
   const indexed = known ?? catalog.add(head.series);
-  const { clicks, bots, previews } = kindCounts(head.totals);
-  indexed.head = { clicks, bots, previews, position: head.position };
-  if (indexed.copy.revision === head.revision) return undefined;
-  const days = { ...allDays, first: Math.max(catalog.store.firstDay, indexed.copy.tailDay) };
+  const { copy } = indexed;
+  indexed.head = { ...kindCounts(head.totals), position: head.position };
+  if (hasLinkChanged === true) indexed.linkUntilMs = 0;
+  if (day !== undefined && day < copy.tailDay) copy.tailDay = 0;
+  // A series without a head has no rows.
+  const isCopied = head.revision === 0 || (day === undefined && copy.revision === head.revision);
+  if (!isCopied) {
+    // Any commit before the end of the copy must leave the series marked as incomplete.
+    copy.revision = undefined;
+    if (copy.tailDay === 0) copy.expiresAtMs = undefined;
+  }
+  catalog.save(indexed);
+  if (known !== undefined) catalog.store.deleteUnfolded(indexed.id, head.position);
+  if (isCopied) return undefined;
+  const days = { ...allDays, first: Math.max(catalog.store.firstDay, copy.tailDay) };
   return { head, indexed, days, isNew: known === undefined };
 }
 
@@ -79,10 +107,6 @@ async function copyRows(tools: CopyTools, stored: StoredClicks, outdated: Outdat
   const { catalog, clock } = tools;
   const { head, indexed, isNew } = outdated;
   const { copy } = indexed;
-  // Any commit before the end of this function must leave the series marked as incomplete.
-  copy.revision = undefined;
-  if (copy.tailDay === 0) copy.expiresAtMs = undefined;
-  catalog.save(indexed);
   if (!isNew) catalog.store.deleteParts(indexed.id, copy.tailDay, withoutSeries);
   const copied = await writeParts(tools, stored, outdated, firstPage);
   if (copied === undefined) return false;
@@ -92,6 +116,7 @@ async function copyRows(tools: CopyTools, stored: StoredClicks, outdated: Outdat
   const isAccountedFor = total < Number.MAX_SAFE_INTEGER && total === copy.earlierVisits + visitsFrom(0);
   if (copy.tailDay > 0 && !isAccountedFor) {
     copy.tailDay = 0;
+    catalog.save(indexed);
     return false;
   }
   copy.revision = head.revision;
@@ -110,7 +135,14 @@ async function writeParts(
   firstPage: Page,
 ): Promise<readonly CopiedRow[] | undefined> {
   const { copy } = indexed;
-  const writer = new PartWriter(catalog, indexed);
+  const partCounts = new Map<number, number>();
+  const writer = new PartWriter(catalog, indexed, (day, part) => {
+    // The size limit may have dropped the day while its rows were read.
+    if (day < catalog.store.firstDay) return;
+    const number = partCounts.get(day) ?? 0;
+    partCounts.set(day, number + 1);
+    catalog.store.addPart({ day, seriesId: indexed.id, number }, part);
+  });
   const today = Math.floor(clock.nowMs() / dayMs);
   const copied: CopiedRow[] = [];
   const noteExpiry = ({ expiresAtMs = Infinity }: RecordEntry, day: number): void => {
@@ -131,7 +163,6 @@ async function writeParts(
       noteExpiry(row, day);
       await pace();
     }
-    catalog.trim(today);
   }
   return copied;
 }

@@ -15,7 +15,8 @@ test('deleting a series keeps its earlier days and all other series, whether or 
     const body = Array.from({ length: 1 + below(70) }, () => key.number);
     store.addPart(key, encodePart(key.day, key.seriesId, 0, body));
   }
-  const pagesOf = (day: number) => [...store.parts(day, 'cluster'), ...store.parts(day, 'links')];
+  const pagesOf = (day: number) =>
+    [0, 1].flatMap((block) => Array.from(store.parts(block, { first: day, end: day + 1 }), ([, page]) => page));
   expect(pagesOf(0)).toHaveLength(3);
 
   for (const [i, seriesId] of ids.entries()) {

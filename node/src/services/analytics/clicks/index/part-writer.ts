@@ -48,15 +48,16 @@ function appendCell(body: number[], cell: NumberedCell, previousTarget: number):
   else body.push(sourceWord, profileWord, target, Math.floor(count / wordValues), count % wordValues);
 }
 
-/** Writes the parts of one series to the file of the index. */
+/** Converts the visits of one series to parts. The caller must save the series, which may have gained targets. */
 export class PartWriter {
   readonly #catalog: Catalog;
   readonly #indexed: IndexedSeries;
-  readonly #partCountsByDay = new Map<number, number>();
+  readonly #onPart: (day: number, part: Uint8Array) => void;
   readonly #rulesByProfile = new Map<number, string>();
   readonly #numbersByTarget: Map<string, number>;
 
-  constructor(catalog: Catalog, indexed: IndexedSeries) {
+  constructor(catalog: Catalog, indexed: IndexedSeries, onPart: (day: number, part: Uint8Array) => void) {
+    this.#onPart = onPart;
     this.#catalog = catalog;
     this.#indexed = indexed;
     this.#numbersByTarget = new Map(indexed.copy.targets.map((target, i) => [target, i]));
@@ -69,12 +70,11 @@ export class PartWriter {
     this.#write(startMs / dayMs, partKinds.dailySums, [value.length, ...padded]);
   }
 
-  /** Writes the cells of a row as one or more parts, and returns the number of their visits. */
+  /** Writes the cells of a row, or of an entry in a segment, as one or more parts, and returns the number of their visits. */
   addRow(day: number, row: CellBlock): number {
     const catalog = this.#catalog;
-    const profiles = row.dictionary[0].map((term) => catalog.profiles.numberOf(term));
-    const routes = row.dictionary[1].map(routeOf);
-    const referrers = row.dictionary[2].map((term) => catalog.referrers.numberOf(term));
+    // The entries of a segment share its dictionary, so most of its terms may be unused.
+    const [profiles, routes, referrers] = row.dictionary;
     const body: number[] = [];
     let previousTarget = 0;
     let visits = 0;
@@ -84,9 +84,9 @@ export class PartWriter {
         previousTarget = 0;
       }
       const { count } = cell;
-      const profile = defined(profiles[cell.profile], 'the profile of a cell');
-      const route = defined(routes[cell.country], 'the country of a cell');
-      const referrer = defined(referrers[cell.referrer], 'the referrer of a cell');
+      const profile = catalog.profiles.numberOf(defined(profiles[cell.profile], 'the profile of a cell'));
+      const route = routeOf(defined(routes[cell.country], 'the country of a cell'));
+      const referrer = catalog.referrers.numberOf(defined(referrers[cell.referrer], 'the referrer of a cell'));
       const country = catalog.countries.numberOf(route.country);
       const target = this.#targetNumber(profile, route.destination);
       const quarterOfDay = cell.quarter - day * quartersPerDay;
@@ -116,12 +116,6 @@ export class PartWriter {
   }
 
   #write(day: number, kind: number, body: readonly number[]): void {
-    const { store } = this.#catalog;
-    const seriesId = this.#indexed.id;
-    // The size limit may have dropped the day while its rows were read.
-    if (day < store.firstDay) return;
-    const number = this.#partCountsByDay.get(day) ?? 0;
-    this.#partCountsByDay.set(day, number + 1);
-    store.addPart({ day, seriesId, number }, encodePart(day, seriesId, kind, body));
+    this.#onPart(day, encodePart(day, this.#indexed.id, kind, body));
   }
 }

@@ -1,102 +1,108 @@
 // SPDX-License-Identifier: Apache-2.0
-// Selects links from the catalog of the click index, and adds up their visits. Only the links and destinations that a
-// response can name are returned, because the result is copied to another thread.
-import { clickedUrlsOf } from '@shortlink/common/links/link-destinations.ts';
-import { omitted } from '../../click-storage/combinations.ts';
+// Selects links from the click index, and adds up their visits, one block at a time. The index has no URLs or titles, so
+// the few links that a response can name are then read from their shards.
+import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
+import { normalizeTag } from '@shortlink/common/links/link-attributes.ts';
+import { liveStatuses } from '@shortlink/common/links/link-status.ts';
+import { blockOf } from '../../../../ports/click-store.ts';
+import type { ReadOptions } from '../../../../ports/shards.ts';
+import { normalizeUtm, utmFields } from '../../../../ports/utm-values.ts';
 import type { SelectionQuery, VisitedTotals } from '../query/click-reader.ts';
-import { linkTest, utmTest } from '../query/link-selection.ts';
-import type { SelectedLink } from '../query/link-selection.ts';
+import { utmTest } from '../query/link-selection.ts';
 import { LinkTally } from '../query/link-tally.ts';
 import { sumKinds } from '../query/link-totals.ts';
 import type { RankedLink } from '../query/link-totals.ts';
-import { namesMax } from '../query/period-sums.ts';
-import { periodFigures } from '../query/sum-query.ts';
-import { destinationsOfLink, targetFilters } from '../read/attribution.ts';
-import { ranked, sumOf } from '../read/shares.ts';
-import type { Share } from '../read/shares.ts';
-import type { IndexedSeries } from './catalog.ts';
+import { newSums, periodFigures, summedDays } from '../query/sum-query.ts';
+import { targetFilterOf } from '../read/attribution.ts';
+import { sumOf } from '../read/shares.ts';
 import type { IndexView } from './index-updater.ts';
-import { sumParts } from './sum-parts.ts';
-
-type LinkSeries = IndexedSeries & { readonly link: SelectedLink };
-
-/** The links of a step stay in the CPU cache, and its temporary objects are collected while they are young. */
-const linksPerStep = 500;
+import { storedLinkOf } from './link-pages.ts';
+import type { StoredLink } from './link-pages.ts';
+import { PartAdder } from './part-adder.ts';
+import { Ranking } from './ranking.ts';
+import type { NamedLink } from './ranking.ts';
+import { addBlock } from './sum-parts.ts';
 
 /** The totals lack the links that have never had a visit. */
-export async function sumSelection(view: IndexView, query: SelectionQuery): Promise<VisitedTotals> {
-  const { matches, sums, ifCreator, includeCodes = false } = query;
-  const { selector } = matches;
-  const isSelected = linkTest(matches);
-  const hasHadUtm = utmTest(selector);
-  const selected = [...view.catalog.series.values()].filter((one): one is LinkSeries => {
-    const { link } = one;
-    if (link === undefined || (ifCreator ?? link.creatorId) !== link.creatorId) return false;
-    return isSelected(link) && hasHadUtm(link);
-  });
-  const targets = targetFilters(
-    selector,
-    selected.map(({ link }) => link),
-  );
-  await view.pace();
-  const added = await sumParts(view, { ...sums, targets, isPooled: targets === undefined }, selected);
+export async function sumSelection(
+  view: IndexView,
+  query: SelectionQuery,
+  options: ReadOptions,
+): Promise<VisitedTotals> {
+  const { catalog } = view;
+  const { selector } = query.matches;
+  const isSelected = linkTest(query);
+  const values = requiredValues(query);
+  const filterOf = targetFilterOf(selector);
+  const sums = newSums(query.sums);
+  const adder = new PartAdder(catalog, sums);
   const tally = new LinkTally(selector);
-  const clicks = new Float64Array(selected.length);
-  for (let start = 0; start < selected.length; start += linksPerStep) {
-    const step = selected.slice(start, start + linksPerStep);
-    const links = step.map((one) => ({ link: one.link, targets: added.targetsOf(one) }));
-    tally.add(links);
-    for (const [i, one] of links.entries()) clicks[start + i] = sumOf(one.targets);
+  const ranking = new Ranking();
+  const codes = new Set<string>();
+  let allTime = sumKinds([]);
+  for (let block = 1; block <= blockOf(catalog.store.lastSeriesId); block++) {
     await view.pace();
+    const links = catalog.links.inBlock(block, values).filter(isSelected);
+    if (links.length === 0) continue;
+    const selected = catalog.withTotals(links);
+    sums.nextSeries(filterOf && new Map(links.map((link) => [link.series, filterOf(link)])));
+    adder.select(selected, filterOf === undefined);
+    await addBlock(view, adder, block, summedDays(query.sums));
+    const summed = selected.map((one) => ({ link: one.of, targets: adder.targetsOf(one) }));
+    tally.add(summed);
+    ranking.add(
+      summed.map(({ link, targets }) => ({ link, clicks: sumOf(targets) })),
+      tally.destinations,
+    );
+    tally.destinations.clear();
+    allTime = sumKinds([allTime, ...selected.map((one) => one.allTime)]);
+    if (query.includeCodes === true) for (const { code } of links) codes.add(code);
   }
-  const figures = periodFigures(sums, added.sums);
-  const listed = topShares(tally.destinations);
-  const unlisted = figures.stats.clicks - sumOf(listed);
-  const totals = {
-    ...figures,
-    ...tally.totals(),
-    ranked: namedLinks(selected, clicks, [...listed, ...figures.stats.rules]),
-    allTime: sumKinds(selected.map(added.allTimeOf)),
-    destinations: unlisted > 0 ? [...listed, { name: omitted, clicks: unlisted }] : listed,
-    isComplete: true,
-  };
-  return { totals, codes: new Set(includeCodes ? selected.map(({ link }) => link.code) : []) };
+  const figures = periodFigures(query.sums, sums);
+  const destinations = ranking.destinations(figures.stats.clicks);
+  const ranked = await readNamed(view, ranking.links([...destinations, ...figures.stats.rules]), isSelected, options);
+  return { totals: { ...figures, ...tally.totals(), ranked, allTime, destinations, isComplete: true }, codes };
 }
 
-/** Returns the fewest clicks that are among the top. Sorting numbers is much faster than sorting objects. */
-function topThreshold(clicks: Float64Array): number {
-  return clicks.toSorted().at(-namesMax) ?? 0;
+function linkTest({ matches, ifCreator }: SelectionQuery): (link: StoredLink) => boolean {
+  const { selector, filter, excludeBlocked = false } = matches;
+  const { creatorId, domain, tags = [], statuses = liveStatuses } = filter;
+  const choices = selector.tags?.map(normalizeTag) ?? [];
+  const hasHadUtm = utmTest(selector);
+  return (link) =>
+    statuses.includes(link.status) &&
+    !(excludeBlocked && link.isBlocked) &&
+    (creatorId ?? link.creatorId) === link.creatorId &&
+    (ifCreator ?? link.creatorId) === link.creatorId &&
+    (domain === undefined || domain === (splitCode(link.code).domain ?? defaultDomain)) &&
+    tags.every((tag) => link.tags.includes(tag)) &&
+    (choices.length === 0 || choices.some((tag) => link.tags.includes(tag))) &&
+    hasHadUtm(link);
 }
 
-function topShares(sums: ReadonlyMap<string, number>): readonly Share[] {
-  const threshold = topThreshold(Float64Array.from(sums.values()));
-  const top: Share[] = [];
-  for (const [name, clicks] of sums) if (clicks >= threshold) top.push({ name, clicks });
-  return ranked(top).slice(0, namesMax);
+/** Returns values that every link has if it passes `linkTest`. */
+function requiredValues({ matches: { selector, filter }, ifCreator }: SelectionQuery): readonly string[] {
+  const { creatorId = ifCreator, tags = [], statuses = [] } = filter;
+  const utm = utmFields.map((field) => selector[field]).map((value) => value && normalizeUtm(value));
+  return [creatorId, ...tags, statuses.length === 1 ? statuses[0] : undefined, ...utm].filter(
+    (one) => one !== undefined,
+  );
 }
 
-/** Links with equal clicks keep this order, which is that of a search. */
-function newestFirst(a: SelectedLink, b: SelectedLink): number {
-  return b.createdAtMs - a.createdAtMs || b.createRevision - a.createRevision || (a.code < b.code ? 1 : -1);
-}
-
-/** Returns the top links, and for each listed URL, one link that has it as a rule, as a destination or as a former one. */
-function namedLinks(selected: readonly LinkSeries[], clicks: Float64Array, shares: readonly Share[]): RankedLink[] {
-  const listed = new Set(shares.map(({ name }) => name.replace('rule-', '')));
-  const threshold = topThreshold(clicks);
-  const candidates: RankedLink[] = [];
-  for (const [i, { link }] of selected.entries())
-    if ((clicks[i] ?? 0) >= threshold || destinationsOfLink(link).some(({ id }) => listed.has(id)))
-      candidates.push({ link, clicks: clicks[i] ?? 0 });
-  candidates.sort((a, b) => b.clicks - a.clicks || newestFirst(a.link, b.link));
-  const uses = new Set<string>();
-  return candidates.filter(({ link }, rank) => {
-    const before = uses.size;
-    for (const { id, url } of destinationsOfLink(link)) {
-      if (!listed.has(id)) continue;
-      uses.add(`${clickedUrlsOf(link).includes(url) ? 'current' : 'former'} ${id}`);
-      if (link.rules?.some((rule) => rule.url === url) === true) uses.add(`rule ${id}`);
-    }
-    return rank < namesMax || uses.size > before;
+/** A link may have changed since the index was updated, so it must pass the test again. */
+async function readNamed(
+  { catalog, linksBySeries }: IndexView,
+  named: readonly NamedLink[],
+  isSelected: (link: StoredLink) => boolean,
+  options: ReadOptions,
+): Promise<RankedLink[]> {
+  const wanted = named.map(({ id, clicks }) => ({ id, clicks, series: catalog.links.seriesOf(id) }));
+  const links = await linksBySeries(
+    wanted.map(({ series }) => series),
+    options,
+  );
+  return wanted.flatMap(({ id, clicks, series }) => {
+    const link = links.get(series);
+    return link !== undefined && isSelected(storedLinkOf(id, series, link)) ? [{ link, clicks }] : [];
   });
 }

@@ -28,10 +28,6 @@ import { listLinkSeries } from '../read/list-link-series.ts';
 import type { SeriesPage, SeriesPageQuery } from '../read/list-link-series.ts';
 import { OrderedTotals } from '../read/ordered-totals.ts';
 import { readSeries } from '../read/read-series.ts';
-import { seriesWithoutRows } from '../read/series-without-rows.ts';
-import type { RowQuery } from '../read/series-without-rows.ts';
-import { visitedSeries } from '../read/visited-series.ts';
-import type { VisitedQuery, VisitedSeries } from '../read/visited-series.ts';
 import type { SelectionSummary } from './link-selection.ts';
 import type { LinkTotals } from './link-totals.ts';
 import { daysOf, newSums, summedDays, summedOf } from './sum-query.ts';
@@ -87,9 +83,7 @@ export interface ClickReader extends Pick<IndexReader, 'selection'> {
   combinations(query: SeriesQuery & Span, options: CallOptions): Promise<CombinationPage>;
   /** Lists the series of all links that have visits, including deleted links. */
   linkSeries(query: SeriesPageQuery, options: CallOptions): Promise<SeriesPage>;
-  visited(query: VisitedQuery, options: CallOptions): Promise<VisitedSeries>;
   lastVisits(query: LastVisitQuery, options: CallOptions): Promise<ReadonlyMap<string, LastVisit>>;
-  withoutRows(query: RowQuery, options: CallOptions): Promise<ReadonlySet<string>>;
 }
 
 /** A call starts no further series once it has read this much. */
@@ -142,14 +136,8 @@ export function newClickReader({ shards, clock }: Dependencies, index?: IndexRea
     async combinations(query, options) {
       return retryMoved(async () => combinations(shards, query, confirmed(options)));
     },
-    async visited(query, options) {
-      return retryMoved(async () => visitedSeries({ shards, clock }, query, linearizable(options)));
-    },
     async lastVisits(query, options) {
       return retryMoved(async () => lastVisits({ shards, clock }, query, confirmed(options)));
-    },
-    async withoutRows(query, options) {
-      return retryMoved(async () => seriesWithoutRows({ shards, clock }, query, linearizable(options)));
     },
     async linkSeries(query, options) {
       return retryMoved(async () => listLinkSeries({ shards, clock }, query, linearizable(options)));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the links of a selection in batches, and adds each batch to the totals, until no link is left or the query's
-// time is used up.
+// time is used up. The statistics of one owner are never partial, so they fail in that case.
 import { defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { remainingMs, shortened } from '../../../../ports/deadline.ts';
@@ -8,32 +8,24 @@ import { linkSeries } from '../../../shared/link-series.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
 import { targetFilters } from '../read/attribution.ts';
 import type { ClickReader, VisitedTotals } from './click-reader.ts';
-import { listLinks, matchingLinks } from './link-selection.ts';
-import type { ClickOptions, LinkSelector, SelectionDependencies, SelectionSummary } from './link-selection.ts';
+import { listLinks } from './link-selection.ts';
+import type { ClickOptions, LinkSelector, SelectionDependencies } from './link-selection.ts';
 import { mergedNamesMax, mergeTotals, totalsOf, withUnvisitedLinks } from './link-totals.ts';
 import type { LinkTotals } from './link-totals.ts';
 import { withTopNames } from './merge-stats.ts';
 import { namesMax } from './period-sums.ts';
 import type { Sums } from './sum-query.ts';
 
-interface SumLimits {
-  /** A selection that fits in one batch is small. */
-  readonly batchLinks: number;
-  /** The most links that a query examines without the click index. */
-  readonly visitedLinks: number;
-}
-
 export interface SumDependencies extends SelectionDependencies {
   readonly reader: ClickReader;
-  readonly sumLimits?: SumLimits;
+  /** A selection that fits in one batch is small. */
+  readonly batchLinks?: number;
 }
 
 export interface SumRequest {
   readonly selector: LinkSelector;
   readonly sums: Sums;
   readonly deleted?: 'only';
-  /** If true, the all-time totals may lack the links that have no visits in the period. */
-  readonly isPeriodOnly?: boolean;
 }
 
 interface Batch {
@@ -44,7 +36,7 @@ interface Batch {
 /** Adds links to the totals, and returns those that it has left for another call. */
 type AddLinks = (links: readonly AttributedLink[]) => Promise<readonly AttributedLink[]> | readonly AttributedLink[];
 
-export const defaultLimits: SumLimits = { batchLinks: 2000, visitedLinks: 100_000 };
+export const defaultBatchLinks = 2000;
 const pagesPerBatch = 4;
 /** The rest of a query's time is for naming destinations, and for measuring what was left out. */
 const summingShare = 0.7;
@@ -64,7 +56,7 @@ export class Batches {
   constructor(dependencies: SumDependencies, request: SumRequest, options: ClickOptions) {
     this.#dependencies = dependencies;
     this.#request = request;
-    this.#size = (dependencies.sumLimits ?? defaultLimits).batchLinks;
+    this.#size = dependencies.batchLinks ?? defaultBatchLinks;
     this.#summing = shortened(dependencies.clock, options, { share: summingShare });
     this.#options = options;
   }
@@ -87,21 +79,10 @@ export class Batches {
     }, codes);
   }
 
-  /** Returns whether it has examined all of the series. */
-  async addVisited(series: readonly string[], matches: SelectionSummary): Promise<boolean> {
-    const rest = [...series];
-    const next = async (): Promise<Batch> => {
-      const links = await matchingLinks(this.#dependencies, matches, rest.splice(0, this.#size), this.#options);
-      return { links, isLast: rest.length === 0 };
-    };
-    return this.#addAll(next, async (links) => this.#sum(links));
-  }
-
   async #addMatches(add: AddLinks, knownCodes?: ReadonlySet<string>): Promise<boolean> {
     const { selector, deleted } = this.#request;
     const limit = Math.ceil(this.#size / pagesPerBatch);
-    // A report has no time to scan the links of all owners.
-    const anyOrder = Boolean(selector.creatorId ?? this.#options.ifCreator);
+    const isOfOwner = Boolean(selector.creatorId ?? this.#options.ifCreator);
     let cursor: string | undefined;
     let isComplete = true;
     const next = async (): Promise<Batch> => {
@@ -110,7 +91,8 @@ export class Batches {
         const page = await listLinks(
           this.#dependencies,
           selector,
-          { limit, cursor, deleted, knownCodes, anyOrder },
+          // A report has no time to scan the links of all owners.
+          { limit, cursor, deleted, knownCodes, anyOrder: isOfOwner },
           this.#options,
         );
         links.push(...page.links);
@@ -120,7 +102,12 @@ export class Batches {
       }
       return { links, isLast: cursor === undefined };
     };
-    return (await this.#addAll(next, add)) && isComplete;
+    if (await this.#addAll(next, add)) return isComplete;
+    if (!isOfOwner) return false;
+    throw new ServiceError(
+      'unavailable',
+      'the statistics cover too many links to finish in time without the click index, which is being built, is full or is disabled; try again, or export the clicks',
+    );
   }
 
   /** Returns false if time ran out. */

@@ -3,7 +3,6 @@
 // change. Their statistics are therefore computed from the series of links: those that have the tag or domain now, and
 // those that have ever had the campaign.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import { normalizeTag } from '@shortlink/common/links/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
@@ -19,12 +18,11 @@ import { ownerFilter } from '../../../links/fields/owner-filter.ts';
 import type { LinksService } from '../../../links/links.ts';
 import type { SearchFilter, SearchService, SearchSummary } from '../../../links/search/search.ts';
 import { linearizable } from '../../../shared/dependencies.ts';
-import { linkOfSeries, linkSeries } from '../../../shared/link-series.ts';
 import { asServiceError } from '../../../shared/result-errors.ts';
 import { withFormerUrls } from '../../click-storage/former-urls.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
-import { selectsTargets, utmValuesOf } from '../read/attribution.ts';
-import type { TargetSelector } from '../read/attribution.ts';
+import { factsOf, selectsTargets, utmValuesOf } from '../read/attribution.ts';
+import type { LinkFacts, TargetSelector } from '../read/attribution.ts';
 
 /** `code` and `codes` exclude the other fields below. Otherwise, a link must match every field. */
 export interface LinkSelector extends TargetSelector, Pick<SearchFilter, 'isDomainName'> {
@@ -118,7 +116,7 @@ function statusesOf(deleted: Deleted): readonly LinkStatus[] {
 }
 
 /** Returns a test for whether a link has ever had the selected UTM values. */
-export function utmTest(selector: LinkSelector): (link: AttributedLink) => boolean {
+export function utmTest(selector: LinkSelector): (link: LinkFacts) => boolean {
   if (!selectsUtm(selector)) return () => true;
   const isSelected = utmMatcher(selector);
   return (link) => utmValuesOf(link).some(isSelected);
@@ -149,7 +147,7 @@ export async function listLinks(
   const found = await dependencies.search.links({ ...filter, ...page, cursor: after || undefined }, options);
   const hasHadUtm = utmTest(selector);
   const links = (await withFormerUrls(shards, found.links, linearizable(options))).filter(
-    (link) => hasHadUtm(link) && !choices.slice(0, at).some((earlier) => link.tags?.includes(earlier)),
+    (link) => hasHadUtm(factsOf(link)) && !choices.slice(0, at).some((earlier) => link.tags?.includes(earlier)),
   );
   const nextTag = at + 1 < choices.length ? `${at + 1}.` : undefined;
   return {
@@ -186,38 +184,6 @@ export async function summarizeLinks(
   return { selector, ...(await dependencies.search.summarize(query, options)) };
 }
 
-/** Returns a test for all conditions of a selection other than its UTM values. */
-export function linkTest({ selector, filter, excludeBlocked }: SelectionSummary): (link: SelectedLink) => boolean {
-  const { creatorId, domain, tags = [], statuses = liveStatuses } = filter;
-  const choices = selector.tags?.map(normalizeTag) ?? [];
-  return (link) => {
-    const hasTag = (tag: string): boolean => link.tags?.includes(tag) === true;
-    return (
-      statuses.some((status) => status === link.status) &&
-      (excludeBlocked !== true || link.block === undefined) &&
-      (creatorId === undefined || creatorId === link.creatorId) &&
-      (domain === undefined || domain === (splitCode(link.code).domain ?? defaultDomain)) &&
-      tags.every(hasTag) &&
-      (choices.length === 0 || choices.some(hasTag))
-    );
-  };
-}
-
-/** Reads the links of the series, and returns those that are selected and visible to the caller. @throws ServiceError */
-export async function matchingLinks(
-  { search, shards }: SelectionDependencies,
-  matches: SelectionSummary,
-  series: readonly string[],
-  options: ClickOptions,
-): Promise<readonly SelectedLink[]> {
-  const wanted = new Set(series);
-  const codes = new Set(series.flatMap((one) => linkOfSeries(one)?.code ?? []));
-  const found = [...(await search.byCodes([...codes], options)).values()];
-  const links = found.filter((link) => wanted.has(linkSeries(link))).filter(linkTest(matches));
-  const attributed = await withFormerUrls(shards, links, linearizable(options));
-  return attributed.filter(utmTest(matches.selector));
-}
-
 /** Like `linkOf`, with the link's former destinations. @throws ServiceError */
 export async function selectedLink(
   dependencies: SelectionDependencies,
@@ -235,7 +201,7 @@ export async function selectedLink(
     return withFormerUrls(shards, [found], { ...options, consistency: 'stale' });
   });
   const hasHadUtm = utmTest(selector);
-  if (!hasHadUtm(link))
+  if (!hasHadUtm(factsOf(link)))
     throw new ServiceError('notFound', `no destination of the link ${link.code} has had the selected UTM values`);
   return link;
 }

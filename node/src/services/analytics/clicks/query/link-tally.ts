@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups the clicks of links by their tags, UTM values and destinations, without keeping the links.
-import { importedClicks } from '@shortlink/common/links/link-origin.ts';
 import { byUtmField, utmFields } from '../../../../ports/utm-values.ts';
 import type { UtmField } from '../../../../ports/utm-values.ts';
-import { currentIdOf, idOfTarget } from '../read/attribution.ts';
+import { idOfTarget } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 import { addClicks, rankedSums, sumOf } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
@@ -35,10 +34,10 @@ export class LinkTally {
   add(links: readonly LinkTargets[]): void {
     const figures = this.#figures;
     for (const { link, targets } of links) {
-      figures.imported += importedClicks(link);
+      figures.imported += link.imported;
       for (const { name, clicks } of targets) {
-        for (const tag of link.tags ?? []) addClicks(this.#tags, tag, clicks);
-        addClicks(this.destinations, idOfTarget(name, '') || currentIdOf(link), clicks);
+        for (const tag of link.tags) addClicks(this.#tags, tag, clicks);
+        addClicks(this.destinations, idOfTarget(name, '') || link.currentId, clicks);
       }
     }
     const visited = links.filter(({ targets }) => targets.length > 0);

@@ -3,8 +3,9 @@
 import { byUtmField } from '../../../../ports/utm-values.ts';
 import { linkSeries } from '../../../shared/link-series.ts';
 import type { KindCounts } from '../../click-storage/click-series.ts';
+import { omitted } from '../../click-storage/combinations.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
-import { idOfUrl, urlsOf } from '../read/attribution.ts';
+import { factsOf, idOfUrl, urlsOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 import { rankedSums } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
@@ -45,7 +46,7 @@ export function totalsOf(
     return { link, clicks, targets };
   });
   const tally = new LinkTally(selector);
-  tally.add(links);
+  tally.add(links.map(({ link, targets }) => ({ link: factsOf(link), targets })));
   return {
     ...summed,
     ...tally.totals(),
@@ -63,7 +64,7 @@ export function withUnvisitedLinks(
   links: readonly AttributedLink[],
 ): LinkTotals {
   const tally = new LinkTally(selector);
-  tally.add(links.map((link) => ({ link, targets: [] })));
+  tally.add(links.map((link) => ({ link: factsOf(link), targets: [] })));
   const { linkCount, imported, hasOtherTargets } = tally.totals();
   return {
     ...totals,
@@ -78,7 +79,10 @@ export function mergeTotals(a: LinkTotals, b: LinkTotals): LinkTotals {
   const stats = withTopNames(mergeStats(a.stats, b.stats), mergedNamesMax);
   const destinations = mergeShares(a.destinations, b.destinations);
   // A name can enter the top only through the clicks of `b`, which then has a link with its URL.
-  const listed = [...destinations.slice(0, namesMax), ...withTopNames(stats, namesMax).rules];
+  const listed = [
+    ...destinations.filter(({ name }) => name !== omitted).slice(0, namesMax),
+    ...withTopNames(stats, namesMax).rules,
+  ];
   const unnamed = new Set(listed.map(({ name }) => name.replace('rule-', '')));
   const ranked: RankedLink[] = [];
   for (const one of [...a.ranked, ...b.ranked].sort(byClicks)) {

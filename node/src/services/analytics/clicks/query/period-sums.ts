@@ -87,6 +87,10 @@ type MappedTerms = readonly [readonly ProfileTerm[], readonly RouteTerm[], reado
 /** The maximum number of referrers, sources, rules or destinations that are listed. */
 export const namesMax = 100;
 
+type TargetCounts = PeriodCounts & Pick<PeriodStats, 'fallbacks'>;
+
+const noCounts: TargetCounts = { clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
+
 export class PeriodSums {
   readonly #period: Period;
   readonly #matcher: Matcher;
@@ -95,7 +99,7 @@ export class PeriodSums {
   readonly #first: number;
   readonly #end: number;
   readonly #byQuarter: Float64Array;
-  readonly #targetFilters: ReadonlyMap<string, TargetFilter> | undefined;
+  #targetFilters: ReadonlyMap<string, TargetFilter> | undefined;
   readonly #profiles = new Map<string, ProfileTerm>();
   readonly #countries = new Map<string, Term>();
   readonly #referrers = new Map<string, Term>();
@@ -105,6 +109,8 @@ export class PeriodSums {
   readonly #direct: Term;
   readonly #mapped = new WeakMap<Dictionary, MappedTerms>();
   readonly #daily: DailySumsReader;
+  /** The visits of the series that `nextSeries` has forgotten. */
+  #earlierCounts = noCounts;
   #hasUndecided = false;
 
   /** `fromMs` is the start of the period, or of the previous one if that is wanted too. */
@@ -123,6 +129,18 @@ export class PeriodSums {
   add({ series, blocks, dailySums }: Omit<SeriesPart, 'allTime'>): void {
     for (const block of blocks) this.#addBlock(series, block);
     for (const sums of dailySums) this.#addDailySums(sums, this.target(series, assumedTarget(omitted)));
+  }
+
+  /** Forgets the figures of each series that was added, but not their total, and sets the filters of the next ones. */
+  nextSeries(targets: ReadonlyMap<string, TargetFilter> | undefined): void {
+    this.#earlierCounts = this.#totalCounts();
+    this.#firstTargets.clear();
+    this.#otherTargets.clear();
+    this.#targetFilters = targets;
+  }
+
+  #totalCounts(): TargetCounts {
+    return this.countsOf(this.#firstTargets.keys(), this.#earlierCounts);
   }
 
   covers(quarter: number): boolean {
@@ -218,9 +236,9 @@ export class PeriodSums {
     return mapped;
   }
 
-  /** Returns the visits of these series in the period. */
-  countsOf(series: Iterable<string>): PeriodCounts & Pick<PeriodStats, 'fallbacks'> {
-    const counts = { clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
+  /** Returns the visits of these series in the period, plus `others`. */
+  countsOf(series: Iterable<string>, others: TargetCounts = noCounts): TargetCounts {
+    const counts = { ...others };
     for (const one of series)
       for (const target of this.targetsOf(one)) {
         counts.clicks += target.clicks;
@@ -308,7 +326,7 @@ export class PeriodSums {
       filterIncomplete: this.#hasUndecided,
     };
     return {
-      ...this.countsOf(this.#firstTargets.keys()),
+      ...this.#totalCounts(),
       series: this.seriesOf(this.#period),
       countries: known([...listOf(this.#countries), ...daily.shares('country')]),
       devices: known([...byField('device'), ...daily.shares('device')]),

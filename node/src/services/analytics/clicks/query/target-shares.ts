@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Groups the clicks of links by the UTM values that the links had for each visit.
-import { mayHaveDropped } from '../../../../core/links/rows/former-destinations.ts';
 import { byUtmField, utmMatcher } from '../../../../ports/utm-values.ts';
 import type { UtmField } from '../../../../ports/utm-values.ts';
-import { wasEdited } from '../../click-storage/former-urls.ts';
-import type { AttributedLink } from '../../click-storage/former-urls.ts';
-import { assumesUtm, selectsTargets, utmOfTargets, utmValuesOf } from '../read/attribution.ts';
-import type { TargetSelector } from '../read/attribution.ts';
+import { assumesUtm, selectsTargets, utmOfTarget, utmValuesOf } from '../read/attribution.ts';
+import type { LinkFacts, TargetSelector } from '../read/attribution.ts';
 import { addClicks, rankedSums } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
 
 export interface LinkTargets {
-  readonly link: AttributedLink;
+  readonly link: LinkFacts;
   /** See `PeriodSums.targetsOf`. */
   readonly targets: readonly Share[];
 }
@@ -19,9 +16,8 @@ export interface LinkTargets {
 export function utmShares(links: readonly LinkTargets[]): Readonly<Record<UtmField, readonly Share[]>> {
   const sums = byUtmField(() => new Map<string, number>());
   for (const { link, targets } of links) {
-    const utmOf = utmOfTargets(link);
     for (const { name, clicks } of targets) {
-      const utm = utmOf(name);
+      const utm = utmOfTarget(link, name);
       addClicks(sums.utmSource, utm.utmSource, clicks);
       addClicks(sums.utmMedium, utm.utmMedium, clicks);
       addClicks(sums.utmCampaign, utm.utmCampaign, clicks);
@@ -32,11 +28,8 @@ export function utmShares(links: readonly LinkTargets[]): Readonly<Record<UtmFie
 
 /** Returns the targets whose attribution may be wrong, because they were not recorded and their link has changed. */
 export function assumedTargets(links: readonly LinkTargets[]): readonly Share[] {
-  const edited = links.filter(({ link }) => wasEdited(link));
-  return edited.flatMap(({ link, targets }) => {
-    const isAssumed = assumesUtm(link);
-    return targets.filter(({ name }) => isAssumed(name));
-  });
+  const edited = links.filter(({ link }) => link.isEdited);
+  return edited.flatMap(({ link, targets }) => targets.filter(({ name }) => assumesUtm(link, name)));
 }
 
 /** Returns whether the selection may be wrong because of `assumedTargets`. */
@@ -50,8 +43,6 @@ export function hasOtherTargets(selector: TargetSelector, links: readonly LinkTa
   const isSelected = utmMatcher(selector);
   return (
     (selector.destination ?? []).length > 0 ||
-    links.some(
-      ({ link }) => mayHaveDropped(link.formerUrls ?? []) || utmValuesOf(link).some((values) => !isSelected(values)),
-    )
+    links.some(({ link }) => link.lacksDestinations || utmValuesOf(link).some((values) => !isSelected(values)))
   );
 }

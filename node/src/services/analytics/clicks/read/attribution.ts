@@ -6,7 +6,9 @@
 // A rule or template without UTM values inherits those of the link's own URL, whose ID follows that of the destination
 // in the target. A visit that lacks that ID inherits from the current URL.
 import { clickedUrlsOf } from '@shortlink/common/links/link-destinations.ts';
+import { importedClicks } from '@shortlink/common/links/link-origin.ts';
 import { hasPlaceholder } from '@shortlink/common/links/url-template.ts';
+import { mayHaveDropped } from '../../../../core/links/rows/former-destinations.ts';
 import { byUtmField, selectsUtm, utmFields, utmMatcher, utmOf } from '../../../../ports/utm-values.ts';
 import type { UtmSelector, UtmValues } from '../../../../ports/utm-values.ts';
 import { linkSeries } from '../../../shared/link-series.ts';
@@ -20,30 +22,37 @@ export interface TargetSelector extends UtmSelector {
   readonly destination?: readonly string[] | undefined;
 }
 
-/** The IDs that decide from which URL each target of a link takes its UTM values. */
-interface UtmSources {
-  readonly currentId: string;
-  /** The known destinations without UTM values. */
-  readonly untaggedIds: readonly string[];
-  readonly templateIds: readonly string[];
-}
-
 /** Decides which targets of one link a query counts. It can be cloned. */
-export interface TargetFilter extends UtmSources {
-  /** Whether each known destination has the selected UTM values, by ID. Undefined if none are selected. */
-  readonly hasUtm: ReadonlyMap<string, boolean> | undefined;
+export interface TargetFilter {
+  readonly link: LinkFacts;
+  /** Whether each destination of the link has the selected UTM values. Undefined if none are selected. */
+  readonly hasUtm: readonly boolean[] | undefined;
   readonly wantedIds: ReadonlySet<string> | undefined;
 }
 
-interface Destination {
-  readonly url: string;
+/** The ways in which a link can use a URL. Each is a bit. */
+export const destinationUses = { former: 1, current: 2, rule: 4, template: 8 } as const;
+
+export interface Destination {
   readonly id: string;
   readonly utm: UtmValues;
+  readonly uses: number;
+}
+
+/** What attributing and grouping the clicks of a link needs. It has no URLs, so that the click index stays small. */
+export interface LinkFacts {
+  readonly tags: readonly string[];
+  readonly imported: number;
+  readonly isEdited: boolean;
+  /** Whether the link may have had more former destinations than it keeps. */
+  readonly lacksDestinations: boolean;
+  /** The ID of the link's own URL. */
+  readonly currentId: string;
+  readonly destinations: readonly Destination[];
 }
 
 const assumedPrefix = '?';
-/** The click index keeps its links, so their URLs are parsed once instead of for every report. */
-const parsedDestinations = new WeakMap<AttributedLink, readonly Destination[]>();
+const knownFacts = new WeakMap<AttributedLink, LinkFacts>();
 
 /** `rule` is a `ruleName`, or `omitted`. */
 export function assumedTarget(rule: string): string {
@@ -82,18 +91,26 @@ export function urlsOf(link: AttributedLink): string[] {
   return [...(link.formerUrls ?? []), ...clickedUrlsOf(link)];
 }
 
-/** Like `urlsOf`, with the ID and UTM values of each URL. */
-export function destinationsOfLink(link: AttributedLink): readonly Destination[] {
-  let destinations = parsedDestinations.get(link);
-  if (destinations === undefined) {
-    destinations = urlsOf(link).map((url) => ({ url, id: idOfUrl(url), utm: utmOf(url) }));
-    parsedDestinations.set(link, destinations);
+/** Parses the URLs of a link only once. */
+export function factsOf(link: AttributedLink): LinkFacts {
+  let facts = knownFacts.get(link);
+  if (facts === undefined) {
+    const current = clickedUrlsOf(link);
+    const usesOf = (url: string): number =>
+      (current.includes(url) ? destinationUses.current : destinationUses.former) |
+      (link.rules?.some((rule) => rule.url === url) === true ? destinationUses.rule : 0) |
+      (url !== link.url && (url === link.urlTemplate || hasPlaceholder(url)) ? destinationUses.template : 0);
+    facts = {
+      tags: link.tags ?? [],
+      imported: importedClicks(link),
+      isEdited: wasEdited(link),
+      lacksDestinations: mayHaveDropped(link.formerUrls ?? []),
+      currentId: idOfUrl(link.url),
+      destinations: urlsOf(link).map((url) => ({ id: idOfUrl(url), utm: utmOf(url), uses: usesOf(url) })),
+    };
+    knownFacts.set(link, facts);
   }
-  return destinations;
-}
-
-export function currentIdOf(link: AttributedLink): string {
-  return destinationsOfLink(link).find(({ url }) => url === link.url)?.id ?? idOfUrl(link.url);
+  return facts;
 }
 
 function isTagged({ utm }: Destination): boolean {
@@ -101,47 +118,37 @@ function isTagged({ utm }: Destination): boolean {
 }
 
 /** Returns the UTM values that a visit may have. After an edit, any destination may have been the link's URL. */
-export function utmValuesOf(link: AttributedLink): UtmValues[] {
-  const sources = destinationsOfLink(link).filter((one) => one.url === link.url || wasEdited(link) || isTagged(one));
-  return sources.map(({ utm }) => utm);
-}
-
-function utmSourcesOf(link: AttributedLink): UtmSources {
-  const destinations = destinationsOfLink(link);
-  const isTemplate = ({ url }: Destination): boolean =>
-    url !== link.url && (url === link.urlTemplate || hasPlaceholder(url));
-  return {
-    currentId: currentIdOf(link),
-    untaggedIds: destinations.filter((one) => !isTagged(one)).map(({ id }) => id),
-    templateIds: destinations.filter(isTemplate).map(({ id }) => id),
-  };
+export function utmValuesOf({ destinations, currentId, isEdited }: LinkFacts): UtmValues[] {
+  return destinations.filter((one) => one.id === currentId || isEdited || isTagged(one)).map(({ utm }) => utm);
 }
 
 /** Returns the ID of the URL that has the UTM values of a target, or undefined if the visit did not record it. */
-function recordedUtmId(target: string, { untaggedIds, templateIds }: UtmSources): string | undefined {
+function recordedUtmId(target: string, { destinations }: LinkFacts): string | undefined {
   if (isAssumed(target)) return undefined;
-  const [id = target, linkUrlId] = target.split(linkUrlSeparator);
-  const inherits = untaggedIds.includes(id) && (linkUrlId !== undefined || templateIds.includes(id));
+  const id = idOfTarget(target, '');
+  const linkUrlId = id === target ? undefined : target.slice(id.length + linkUrlSeparator.length);
+  const inherits = destinations.some(
+    (one) =>
+      one.id === id && (linkUrlId !== undefined || (one.uses & destinationUses.template) !== 0) && !isTagged(one),
+  );
   return inherits ? linkUrlId || undefined : id;
 }
 
-/** Returns a function that reports whether the link's current URL stands in for what a target did not record. */
-export function assumesUtm(link: AttributedLink): (target: string) => boolean {
-  const sources = utmSourcesOf(link);
-  const hasHadUtm = destinationsOfLink(link).some(isTagged);
-  return (target) => isAssumed(target) || (hasHadUtm && recordedUtmId(target, sources) === undefined);
+/** Returns whether the link's current URL stands in for what a target did not record. */
+export function assumesUtm(link: LinkFacts, target: string): boolean {
+  return isAssumed(target) || (link.destinations.some(isTagged) && recordedUtmId(target, link) === undefined);
 }
 
-/** Returns a function that finds the UTM values of a link's targets. They are `(unknown)` if the URL is not kept. */
-export function utmOfTargets(link: AttributedLink): (target: string) => UtmValues {
-  const destinations = destinationsOfLink(link);
-  let sources: UtmSources | undefined;
-  return (target) => {
-    if (destinations.length === 1 && destinations[0]?.id === target) return destinations[0].utm;
-    sources ??= utmSourcesOf(link);
-    const id = recordedUtmId(target, sources) ?? sources.currentId;
-    return destinations.findLast((one) => one.id === id)?.utm ?? byUtmField(() => '(unknown)');
-  };
+/** Returns the position of the destination that has the UTM values of a target, or -1 if its URL is not kept. */
+function utmSourceOf(link: LinkFacts, target: string): number {
+  const { destinations, currentId } = link;
+  if (destinations.length === 1 && target === currentId) return 0;
+  const id = recordedUtmId(target, link) ?? currentId;
+  return destinations.findLastIndex((one) => one.id === id);
+}
+
+export function utmOfTarget(link: LinkFacts, target: string): UtmValues {
+  return link.destinations[utmSourceOf(link, target)]?.utm ?? byUtmField(() => '(unknown)');
 }
 
 export function selectsTargets(selector: TargetSelector): boolean {
@@ -153,29 +160,28 @@ export function targetFilters(
   selector: TargetSelector,
   links: readonly AttributedLink[],
 ): ReadonlyMap<string, TargetFilter> | undefined {
+  const filterOf = targetFilterOf(selector);
+  return filterOf && new Map(links.map((link) => [linkSeries(link), filterOf(factsOf(link))]));
+}
+
+/** Returns a function that creates the filter of a link, or undefined if all targets count. */
+export function targetFilterOf(selector: TargetSelector): ((link: LinkFacts) => TargetFilter) | undefined {
   if (!selectsTargets(selector)) return undefined;
   const ids = (selector.destination ?? []).flatMap(
     (name) => /^destination-([\da-f]{8})$/.exec(name)?.[1] ?? [name, URL.parse(name)?.href ?? name].map(idOfUrl),
   );
   const wantedIds = ids.length === 0 ? undefined : new Set(ids);
-  const isSelected = utmMatcher(selector);
-  const filterOf = (link: AttributedLink): TargetFilter => ({
-    ...utmSourcesOf(link),
-    hasUtm: selectsUtm(selector)
-      ? new Map(destinationsOfLink(link).map(({ id, utm }) => [id, isSelected(utm)]))
-      : undefined,
-    wantedIds,
-  });
-  return new Map(links.map((link) => [linkSeries(link), filterOf(link)]));
+  const isSelected = selectsUtm(selector) ? utmMatcher(selector) : undefined;
+  return (link) => ({ link, hasUtm: isSelected && link.destinations.map(({ utm }) => isSelected(utm)), wantedIds });
 }
 
 /** Returns one of `matches`. */
 export function matchTarget(filter: TargetFilter | undefined, target: string): number {
   if (filter === undefined) return matches.yes;
-  const { currentId, hasUtm, wantedIds } = filter;
-  const id = idOfTarget(target, currentId);
+  const { link, hasUtm, wantedIds } = filter;
+  const id = idOfTarget(target, link.currentId);
   const results = [
-    hasUtm === undefined || hasUtm.get(recordedUtmId(target, filter) ?? currentId),
+    hasUtm === undefined || hasUtm[utmSourceOf(link, target)],
     wantedIds === undefined || (id === omitted ? undefined : wantedIds.has(id)),
   ];
   if (results.includes(false)) return matches.no;

@@ -6,6 +6,7 @@ import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { onTestFinished } from 'vitest';
 import { clickStorage } from '../../../../adapters/clicks/click-storage.ts';
 import type { CancelTimer } from '../../../../ports/clock.ts';
+import type { IndexBudget } from '../../../../ports/index-budget.ts';
 import { noMetrics } from '../../../../telemetry/sink.ts';
 import type { ServiceDependencies } from '../../../shared/dependencies.ts';
 import { ClickIndex } from '../index/click-index.ts';
@@ -24,7 +25,7 @@ export class TestIndex implements IndexReader {
   readonly directory: string;
   readonly timers: ManualClock = new ManualClock();
   readonly discards: unknown[] = [];
-  hasSpace = true;
+  budget: IndexBudget = { maxBytes: Infinity, mustGiveWay: false, isLogFull: false };
   #tools: IndexTools;
   #index: ClickIndex;
 
@@ -33,7 +34,7 @@ export class TestIndex implements IndexReader {
     this.directory = join(parent, 'index');
     this.#tools = {
       metrics: noMetrics,
-      storage: clickStorage(this.directory, () => this.hasSpace),
+      storage: clickStorage(this.directory, () => this.budget),
       limits: { fileBytes: 2 ** 30, memoryBytes: 2 ** 26 },
       keepDays: 0,
       minLinks: 1,
@@ -50,6 +51,10 @@ export class TestIndex implements IndexReader {
 
   readonly sum: IndexReader['sum'] = async (query, options) => this.#index.sum(query, options);
   readonly selection: IndexReader['selection'] = async (query, options) => this.#index.selection(query, options);
+
+  get whyFull(): string | undefined {
+    return this.#index.whyFull;
+  }
 
   /** Loses the uncommitted changes, as a crash does. */
   stop(): void {
