@@ -2412,7 +2412,7 @@ export interface FoundLink {
   readonly disabled: boolean;
   /** True if an administrator has blocked the link, which also disables it. */
   readonly blocked?: boolean;
-  /** True if a ban of its owner or of a destination stops the link, whether or not it is also blocked. */
+  /** True if a ban or the responding node’s blocklist stops the link, whether or not it is also blocked. */
   readonly banned?: boolean;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;
@@ -2832,7 +2832,7 @@ export interface Link {
   readonly disabled: boolean;
   /** True if an administrator has blocked the link, which also disables it. */
   readonly blocked?: boolean;
-  /** True if a ban of its owner or of a destination stops the link, whether or not it is also blocked. */
+  /** True if a ban or the responding node’s blocklist stops the link, whether or not it is also blocked. */
   readonly banned?: boolean;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;
@@ -4265,7 +4265,7 @@ export interface TrashedLink {
   readonly disabled: boolean;
   /** True if an administrator has blocked the link, which also disables it. */
   readonly blocked?: boolean;
-  /** True if a ban of its owner or of a destination stops the link, whether or not it is also blocked. */
+  /** True if a ban or the responding node’s blocklist stops the link, whether or not it is also blocked. */
   readonly banned?: boolean;
   /** Increases with every change. The ETag contains it. */
   readonly revision: number;

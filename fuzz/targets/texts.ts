@@ -29,6 +29,7 @@ import { VisitorClassifier } from '../../node/src/services/analytics/visitors/vi
 import { formatOffset, parseOffset } from '../../node/src/services/data/streams/stream-offset.ts';
 import { parsePosition } from '../../node/src/services/data/streams/stream-position.ts';
 import { decodeWatchToken, encodeWatchToken } from '../../node/src/services/data/watch/watch-token.ts';
+import { BlocklistParser } from '../../node/src/services/links/blocklist/parse-blocklist.ts';
 import { checkSite } from '../../node/src/services/links/domains/site/check-site.ts';
 import { sampleSite } from '../../node/src/services/links/domains/site/testing/sample-site.ts';
 import { parseDestination } from '../../node/src/services/links/fields/allowed-urls.ts';
@@ -127,6 +128,16 @@ const ofNode: readonly Target[] = [
     loadConfig({ argv, env: { SHORTLINK_NODE_NAME: text }, file: undefined });
   }),
   textTarget('tokens-file', [`# tokens\napi ${hash} ci\nadmin ${hash} ada\n`], parseTokens, ['Error']),
+  textTarget(
+    'blocklist',
+    ['# feed\n0.0.0.0 a.test b.test\n||c.test^$all\r\n*.d.test CNAME .\naddress=/e.test/\nhttp://[2001:db8::1]/\n'],
+    (text) => {
+      const parser = new BlocklistParser(2 ** 20);
+      parser.push(text);
+      return parser.finish();
+    },
+    ['Error'],
+  ),
   textTarget('signed-token', [signedToken], (text) => readSignedToken(text, () => true)),
   textTarget('token-id', ['aaaaaaaaaaaaaaaa.mywpiww0.mywq27c0.aaaaaaaaaaaa'], parseTokenId),
   textTarget('admin-token', ['secret\n'], parseAdminToken, ['Error']),

@@ -3,9 +3,11 @@
 import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { readTogether } from './adapters/system/file-snapshot.ts';
 import { CountryDatabase } from './adapters/visitors/country-database.ts';
+import { memorySizes } from './config/memory-budget.ts';
 import type { Config } from './config/options.ts';
 import { parseAdminToken, parseTokens } from './servers/auth/tokens-file.ts';
 import { parseSignatures } from './servers/http/compatibility/yourls-signatures.ts';
+import { BlocklistParser } from './services/links/blocklist/parse-blocklist.ts';
 import { parseTls } from './threads/shared/tls-files.ts';
 import type { TlsPart, TlsRules } from './threads/shared/tls-files.ts';
 
@@ -19,7 +21,8 @@ export interface FileFindings {
 }
 
 /** Reads the files as a node does at startup, without modifying anything. */
-export function checkFiles({ auth, oidc, tls, redirect }: Config): FileFindings {
+export function checkFiles(config: Config): FileFindings {
+  const { auth, oidc, tls, redirect, links } = config;
   const problems: string[] = [];
   const warnings: string[] = [];
   const attempt = <T>(option: string, work: () => T): T | undefined => {
@@ -39,7 +42,7 @@ export function checkFiles({ auth, oidc, tls, redirect }: Config): FileFindings 
       return bytes;
     });
   };
-  const checkTokens = (option: string, path: string, parse: (text: string) => unknown): void => {
+  const checkText = (option: string, path: string, parse: (text: string) => unknown): void => {
     const bytes = read(option, path);
     if (bytes !== undefined) attempt(option, () => parse(decodeText(bytes)));
   };
@@ -53,9 +56,9 @@ export function checkFiles({ auth, oidc, tls, redirect }: Config): FileFindings 
     if (problem !== undefined) problems.push(`${option}: ${problem.message}`);
   };
 
-  checkTokens('auth.tokensFile', auth.tokensFile, parseTokens);
-  checkTokens('auth.adminTokenFile', auth.adminTokenFile, parseAdminToken);
-  checkTokens('auth.yourlsSignaturesFile', auth.yourlsSignaturesFile, parseSignatures);
+  checkText('auth.tokensFile', auth.tokensFile, parseTokens);
+  checkText('auth.adminTokenFile', auth.adminTokenFile, parseAdminToken);
+  checkText('auth.yourlsSignaturesFile', auth.yourlsSignaturesFile, parseSignatures);
   checkTls('auth.clientCaFile', { ca: auth.clientCaFile }, { allowEmptyCa: true });
   read('oidc.clientSecretFile', oidc.clientSecretFile);
   checkTls('oidc.caFile', { ca: oidc.caFile });
@@ -63,6 +66,12 @@ export function checkFiles({ auth, oidc, tls, redirect }: Config): FileFindings 
   checkTls('tls.api', { cert: tls.api.certFile, key: tls.api.keyFile });
   const countries = read('redirect.countryFile', redirect.countryFile);
   if (countries !== undefined) attempt('redirect.countryFile', () => new CountryDatabase(countries));
+  checkText('links.blocklistFile', links.blocklistFile, (text) => {
+    const parser = new BlocklistParser(memorySizes(config).blocklistBytes);
+    parser.push(text);
+    const { warning } = parser.finish();
+    if (warning !== undefined) warnings.push(`links.blocklistFile: ${warning}`);
+  });
   return { problems, warnings };
 }
 

@@ -34,6 +34,7 @@ import { RemovalWatch } from './servers/shared/removal-watch.ts';
 import { CacheService } from './services/data/caches/caches.ts';
 import type { CountBuffer } from './services/data/series/count-buffer.ts';
 import { storesStreams } from './services/data/streams/stores-streams.ts';
+import type { HostTable } from './services/links/blocklist/host-table.ts';
 import { captureProblem, startPublicHostRecorder } from './services/links/domains/public-url.ts';
 import { goLinkDomainSet } from './services/links/fields/link-domains.ts';
 import type { LocalMetrics } from './telemetry/local-metrics.ts';
@@ -58,6 +59,7 @@ import type { NodeRooms } from './threads/main/node-rooms.ts';
 import { http2Connections } from './threads/memory/request-limiter.ts';
 import type { RedirectWorker } from './threads/redirect/redirect-worker.ts';
 import { SearchWorker } from './threads/search/search-worker.ts';
+import { BlocklistFile } from './threads/shared/blocklist-file.ts';
 import { newConnectionPool } from './threads/shared/connection-budget.ts';
 import type { ConnectionPool } from './threads/shared/connection-budget.ts';
 import type { EngineShares } from './threads/shared/messages.ts';
@@ -104,6 +106,7 @@ export class ClientListeners {
   readonly #search: SearchWorker | undefined;
   readonly #caches: CacheWorker;
   readonly #redirects: readonly RedirectWorker[];
+  readonly #blocklistFile: BlocklistFile | undefined;
   #apis: readonly ListeningApi[] = [];
   #jobs: readonly BackgroundJob[] = [];
   readonly #stopWidening: () => void;
@@ -140,7 +143,8 @@ export class ClientListeners {
     this.#storesStreams = async () => storesStreams(services.shards, callWithin(systemClock, config.request.timeoutMs));
     this.#redirects = dependencies.redirects;
     this.#startRedirects = async () => startRedirects(dependencies, pool, clicks.visits);
-    this.#startJobs = () => startJobs(config, services, dependencies);
+    this.#blocklistFile = prepareBlocklist(config, services, dependencies);
+    this.#startJobs = () => startJobs(config, services, dependencies, this.#blocklistFile);
     const salvage = newSalvageService(config, services.engine, shares);
     this.#newApis = () =>
       newApiServers(config, access, {
@@ -159,12 +163,7 @@ export class ClientListeners {
         signed: access.signed,
         singleSignOn: access.singleSignOn,
         yourlsSignatures: access.yourlsSignatures,
-        goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
-        shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
-        nodeUrlBase: shortUrlBase('', config.redirect.address),
-        linksUrl: config.links.publicUrl,
-        apiUrl: config.api.publicUrl,
-        brand: config.redirect,
+          ...siteOptions(config),
         consoleSite: newConsoleSite(config, services),
         allowedHosts: config.auth.allowedHosts,
         strictHostCheck: config.auth.strictHostCheck,
@@ -188,6 +187,8 @@ export class ClientListeners {
     // thread would fail with a stack trace, or silently share the address with another process.
     await checkFree(checkedHostPort(this.#config.redirect.address));
     await this.#live?.listen();
+    // The first requests must already be checked against the blocklist.
+    await this.#blocklistFile?.start();
     const redirecting = this.#startRedirects();
     // Creating the APIs takes longer than serving the first redirects.
     this.#apis = this.#newApis();
@@ -223,6 +224,7 @@ export class ClientListeners {
   /** Closes any remaining connections. */
   async close(): Promise<void> {
     this.#stopWidening();
+    this.#blocklistFile?.stop();
     for (const job of this.#jobs) job.stop();
     const workers = [...this.#redirects, this.#live, this.#caches].map(async (worker) => worker?.stop());
     await Promise.all([...this.#apis.map(async ({ server }) => server.close()), ...workers]);
@@ -250,6 +252,21 @@ function prepareSearch(
   });
   serveCalls({ query: worker.query }, portChannel(engine.connectSearch()), atOnce, { clock: systemClock, onError });
   return worker;
+}
+
+/** Returns undefined if there is no blocklist. */
+function prepareBlocklist(
+  config: Config,
+  { blocklist }: Services,
+  { redirects, logger }: ListenerDependencies,
+): BlocklistFile | undefined {
+  if (blocklist === undefined) return undefined;
+  const onTable = (table: HostTable): void => {
+    blocklist.table = table;
+    for (const worker of redirects) worker.useBlocklist(table);
+  };
+  const maxBytes = memorySizes(config).blocklistBytes;
+  return new BlocklistFile({ path: config.links.blocklistFile, maxBytes, logger, onTable });
 }
 
 function prepareCaches(
@@ -330,6 +347,17 @@ function widenWindows(config: Config): () => void {
     : widenUploadWindows(flowControlWindowBytes, memorySizes(config).requestBytes / 2);
 }
 
+function siteOptions(config: Config) {
+  return {
+        goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
+        shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
+        nodeUrlBase: shortUrlBase('', config.redirect.address),
+        linksUrl: config.links.publicUrl,
+        apiUrl: config.api.publicUrl,
+        brand: config.redirect,
+  };
+}
+
 function grpcLimits(config: Config) {
   const { requestBytes, outputBytes } = memorySizes(config);
   const maxConnections = Math.min(defaultGrpcLimits.maxConnections, http2Connections(config));
@@ -349,7 +377,12 @@ function newConsoleSite({ links, redirect }: Config, { domains }: Services): Con
   }));
 }
 
-function startJobs({ links, backup }: Config, services: Services, dependencies: ListenerDependencies) {
+function startJobs(
+  { links, backup }: Config,
+  services: Services,
+  dependencies: ListenerDependencies,
+  blocklistFile: BlocklistFile | undefined,
+) {
   const { access, engine, metrics, hub, onError } = dependencies;
   const jobs = new JobProblems(metrics);
   const problems = new ProblemReporter('main', new RemoteEngine(portChannel(engine.connect()), atOnce));
@@ -357,6 +390,7 @@ function startJobs({ links, backup }: Config, services: Services, dependencies: 
   problems.watch(certificateProbe('tls.api.certFile', () => access.tlsCertificate?.tls.cert, systemClock));
   problems.watch(droppedCountsProbe(hub, systemClock));
   problems.watch(() => problemIf('PublicUrlCaptured', captureProblem(links.publicUrl, services.shards.map())));
+  problems.watch(() => problemIf('BlocklistUnusable', blocklistFile?.problem));
   const { shards, backupRecord: record } = services;
   if (!backup.isChosen) problems.watch(stoppedBackupsProbe({ record, shards, clock: systemClock, onError }));
   const deliverer = services.newWebhookDeliverer(onError);

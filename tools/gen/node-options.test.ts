@@ -115,6 +115,7 @@ describe('CRD string patterns', () => {
     'spec.links.schemes',
     'spec.links.allowedDestinations',
     'spec.links.blockedDestinations',
+    'spec.links.blocklistExemptions',
     'spec.webhooks.allowedNetworks',
     'spec.redirect.trustedProxies',
     'spec.redirect.countryHeader',

@@ -48,7 +48,7 @@ export const link = z
     banned: z
       .boolean()
       .optional()
-      .describe('True if a ban of its owner or of a destination stops the link, whether or not it is also blocked.'),
+      .describe('True if a ban or the responding node’s blocklist stops the link, whether or not it is also blocked.'),
     revision: revision.min(1),
     ...attributeFields,
     ...optionFields,

@@ -1032,6 +1032,31 @@ spec:
                         description: A host such as `example.com`, or `*.example.com` for its subdomains. Write international names in Punycode.
                         maxLength: 255
                         pattern: ^(\*\.)?[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}$
+                    blocklist:
+                      type: object
+                      description: A file of hosts, such as a malware feed. They are rejected as new destinations, and existing links to them do not redirect. Nodes reload the file when it changes.
+                      required: [volume, file]
+                      properties:
+                        volume:
+                          type: object
+                          description: A pod volume source without a name, such as `persistentVolumeClaim` or `configMap`. The volume is named `blocklist` and is mounted read-only.
+                          x-kubernetes-preserve-unknown-fields: true
+                        file:
+                          type: string
+                          description: Path of the file in the volume, such as `hosts.txt`.
+                          maxLength: 253
+                          pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$
+                    blocklistExemptions:
+                      type: array
+                      description: Hosts that `blocklist` does not block. Bans and blockedDestinations still apply to them.
+                      default: []
+                      maxItems: 500
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        description: A host such as `example.com`, or `*.example.com` for its subdomains. Write international names in Punycode.
+                        maxLength: 255
+                        pattern: ^(\*\.)?[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}$
                     idempotencyWindow:
                       type: string
                       description: How long the response for an idempotency key is retained.

@@ -200,6 +200,13 @@ export const healthStates = {
     meaning: 'The host of the public URL belongs to another domain, so it does not serve the default domain’s links.',
     todo: 'Restore `links.publicUrl`, or [free its host](../domains.md#change-the-public-url).',
   },
+  BlocklistUnusable: {
+    severity: 'warning',
+    affects: [],
+    alert: 'ShortLinkWorkStopped',
+    meaning: 'A node’s blocklist file is missing, empty or damaged, so the node uses an earlier version, or none.',
+    todo: 'Fix the cause in the message, and [replace the file](../abuse.md#block-the-hosts-of-a-malware-feed).',
+  },
   CountsDropped: {
     severity: 'warning',
     affects: ['clicks'],

@@ -7,6 +7,16 @@ export function decodeText(bytes: Uint8Array): string {
   return legacyHookDecode(bytes);
 }
 
+/** Like `decodeText`, for bytes that arrive in pieces. The first piece must contain any byte order mark. */
+export async function* decodePieces(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  for await (const bytes of pieces) {
+    decoder ??= new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8');
+    yield decoder.decode(bytes, { stream: true });
+  }
+  if (decoder !== undefined) yield decoder.decode();
+}
+
 /**
  * Like `decodeText`, but returns undefined for invalid bytes. Use it for text that will be stored. `encoding` applies to
  * text without a byte order mark.

@@ -96,7 +96,7 @@ function obstacleOf(link: Api.Link, isOrphan: boolean): Obstacle | undefined {
     return {
       label: 'Blocked',
       explanation:
-        'This link does not redirect, because an administrator has banned its owner or one of its destinations.',
+        'This link does not redirect, because its owner or one of its destinations is banned or on the blocklist.',
     };
   if (isOrphan)
     return {

@@ -96,6 +96,18 @@ export const linkOptions = {
     field: 'spec.links.blockedDestinations',
     help: 'Hosts that are rejected as new destinations, even if links.allowedDestinations matches them.',
   },
+  'links.blocklistFile': {
+    field: undefined,
+    kind: 'string',
+    default: '',
+    path: true,
+    help: 'File of hosts, such as a malware feed. They are rejected as new destinations, and existing links to them do not redirect. It is reloaded when it changes.',
+  },
+  'links.blocklistExemptions': {
+    ...hostPatterns,
+    field: 'spec.links.blocklistExemptions',
+    help: 'Hosts that links.blocklistFile does not block. Bans and links.blockedDestinations still apply to them.',
+  },
   'links.fetchTitles': {
     field: 'spec.links.fetchTitles',
     kind: 'bool',

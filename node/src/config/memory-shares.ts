@@ -60,6 +60,8 @@ export const internalShares = {
   clickIndexBytes: { percent: 10, minMib: 8, maxMib: 256, withoutLimitMib: 256 },
   /** The page cache of the search index while it scans a shard. */
   searchScanBytes: { percent: 5, minMib: 4, maxMib: 64, withoutLimitMib: 16 },
+  /** The hosts of `links.blocklistFile`. The main thread and each redirect thread have a copy. */
+  blocklistBytes: { percent: 5, minMib: 12, maxMib: 128, withoutLimitMib: 128 },
   /** The keys and values of all caches that the node owns. */
   cachesBytes: { percent: 40, minMib: 16, maxMib: unbounded, withoutLimitMib: unbounded },
   /** The watches of the live port, and its room subscribers. */

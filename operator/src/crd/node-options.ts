@@ -112,6 +112,7 @@ export const nodeOptions = {
   'spec.links.schemes': 'links.schemes',
   'spec.links.allowedDestinations': 'links.allowedDestinations',
   'spec.links.blockedDestinations': 'links.blockedDestinations',
+  'spec.links.blocklistExemptions': 'links.blocklistExemptions',
   'spec.links.fetchTitles': 'links.fetchTitles',
   'spec.links.titleNetworks': 'links.titleNetworks',
   'spec.webhooks.allowedNetworks': 'webhooks.allowedNetworks',

@@ -733,6 +733,35 @@ export const shortLinkClusterSchema: Schema = {
               },
               "x-kubernetes-list-type": "set"
             },
+            "blocklist": {
+              "type": "object",
+              "required": [
+                "volume",
+                "file"
+              ],
+              "properties": {
+                "volume": {
+                  "type": "object",
+                  "x-kubernetes-preserve-unknown-fields": true
+                },
+                "file": {
+                  "type": "string",
+                  "pattern": "^[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*$",
+                  "maxLength": 253
+                }
+              }
+            },
+            "blocklistExemptions": {
+              "type": "array",
+              "default": [],
+              "maxItems": 500,
+              "items": {
+                "type": "string",
+                "pattern": "^(\\*\\.)?[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}$",
+                "maxLength": 255
+              },
+              "x-kubernetes-list-type": "set"
+            },
             "idempotencyWindow": {
               "type": "string",
               "default": "10m",

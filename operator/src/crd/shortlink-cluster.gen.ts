@@ -589,6 +589,13 @@ export interface LinksSpec {
   readonly allowedDestinations: readonly string[];
   /** Hosts that are rejected as new destinations, even if allowedDestinations matches them. */
   readonly blockedDestinations: readonly string[];
+  /**
+   * A file of hosts, such as a malware feed. They are rejected as new destinations, and existing links to them do not
+   * redirect. Nodes reload the file when it changes.
+   */
+  readonly blocklist?: LinksBlocklistSpec;
+  /** Hosts that `blocklist` does not block. Bans and blockedDestinations still apply to them. */
+  readonly blocklistExemptions: readonly string[];
   /** How long the response for an idempotency key is retained. */
   readonly idempotencyWindow: string;
   /**
@@ -596,6 +603,20 @@ export interface LinksSpec {
    * reclaims its storage.
    */
   readonly expiryInterval: string;
+}
+
+/**
+ * A file of hosts, such as a malware feed. They are rejected as new destinations, and existing links to them do not
+ * redirect. Nodes reload the file when it changes.
+ */
+export interface LinksBlocklistSpec {
+  /**
+   * A pod volume source without a name, such as `persistentVolumeClaim` or `configMap`. The volume is named `blocklist`
+   * and is mounted read-only.
+   */
+  readonly volume: Readonly<Record<string, unknown>>;
+  /** Path of the file in the volume, such as `hosts.txt`. */
+  readonly file: string;
 }
 
 /** Which ShortLink resources may manage links in this cluster. */

@@ -47,6 +47,27 @@ it('mounts the OIDC client secret as an optional volume, and passes the OIDC opt
   });
 });
 
+it('mounts the directory of the blocklist, so that the node sees a replaced file', () => {
+  const volume = { persistentVolumeClaim: { claimName: 'feeds' } };
+  const input = inputOf(
+    minimal({ links: { blocklist: { volume, file: 'hosts.txt' }, blocklistExemptions: ['a.test'] } }),
+  );
+  expect(podTemplate(input, { formed: true }).spec).toMatchObject({
+    volumes: expect.arrayContaining([{ name: 'blocklist', ...volume }]),
+    containers: [
+      {
+        volumeMounts: expect.arrayContaining([
+          { name: 'blocklist', mountPath: '/etc/shortlink/blocklist', readOnly: true },
+        ]),
+        env: expect.arrayContaining([
+          { name: 'SHORTLINK_LINKS_BLOCKLIST_FILE', value: '/etc/shortlink/blocklist/hosts.txt' },
+          { name: 'SHORTLINK_LINKS_BLOCKLIST_EXEMPTIONS', value: 'a.test' },
+        ]),
+      },
+    ],
+  });
+});
+
 it('mounts the country database read-only, and passes the click options as environment variables', () => {
   const image = { reference: 'example.com/geoip:1' };
   const redirect = { trustedProxies: ['10.0.0.0/8', '::1'], countryDatabase: { volume: { image }, file: 'a/b.mmdb' } };

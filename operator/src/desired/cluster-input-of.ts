@@ -34,22 +34,28 @@ export function clusterInputOf(cluster: ShortLinkCluster, image: string): Cluste
   };
 }
 
+/** Returns the options that name a file in a mounted volume. */
+function fileOptionsOf({ spec: { redirect, links, oidc } }: ShortLinkCluster): PodInput['options'] {
+  const { clientSecretRef, caSecretRef } = oidc ?? {};
+  return {
+    ...(redirect.countryDatabase && { 'redirect.countryFile': `${paths.countries}/${redirect.countryDatabase.file}` }),
+    ...(links.blocklist && { 'links.blocklistFile': `${paths.blocklist}/${links.blocklist.file}` }),
+    ...(clientSecretRef && { 'oidc.clientSecretFile': `${paths.oidc}/${clientSecretRef.key}` }),
+    ...(caSecretRef && { 'oidc.caFile': `${paths.oidcCa}/${caSecretRef.key}` }),
+  };
+}
+
 function podInputOf(cluster: ShortLinkCluster, image: string): PodInput {
   const { metadata, spec } = cluster;
   const { scheduling, shutdown, objectStore, apiTokens } = spec;
-  const { countryDatabase } = spec.redirect;
   const { clientSecretRef, caSecretRef } = spec.oidc ?? {};
   return {
     image,
     imagePullPolicy: pullPolicyOf(cluster, image),
     imagePullSecrets: (spec.imagePullSecrets ?? []).map(({ name }) => name),
-    options: {
-      ...nodeOptionValues(cluster),
-      ...(countryDatabase && { 'redirect.countryFile': `${paths.countries}/${countryDatabase.file}` }),
-      ...(clientSecretRef && { 'oidc.clientSecretFile': `${paths.oidc}/${clientSecretRef.key}` }),
-      ...(caSecretRef && { 'oidc.caFile': `${paths.oidcCa}/${caSecretRef.key}` }),
-    },
-    countryVolume: countryDatabase?.volume,
+    options: { ...nodeOptionValues(cluster), ...fileOptionsOf(cluster) },
+    countryVolume: spec.redirect.countryDatabase?.volume,
+    blocklistVolume: spec.links.blocklist?.volume,
     lameDuckMs: readDuration(shutdown.lameDuck),
     stopTimeoutMs: readDuration(shutdown.timeout),
     credentialsSecret: objectStore?.credentialsSecretRef?.name,

@@ -73,6 +73,8 @@ export interface PodInput {
   readonly servesWithoutQuorum?: true | undefined;
   /** The volume source for the MMDB country database, if any. */
   readonly countryVolume?: Fields | undefined;
+  /** The volume source for the blocklist, if any. */
+  readonly blocklistVolume?: Fields | undefined;
   /** True when pods serve Redis clients; otherwise undefined. */
   readonly servesResp?: true | undefined;
   /**

@@ -17,6 +17,7 @@ export const paths = {
   backup: `${etcDirectory}/backup`,
   tls: `${etcDirectory}/tls`,
   countries: `${etcDirectory}/countries`,
+  blocklist: `${etcDirectory}/blocklist`,
   oidc: `${etcDirectory}/oidc`,
   oidcCa: `${etcDirectory}/oidc-ca`,
   tmp: '/tmp',
@@ -51,6 +52,8 @@ export function mounted({ name, pod }: ClusterInput): Mounted {
   if (pod.tlsSecret !== undefined) files.push({ name: 'tls', path: paths.tls, source: secret(pod.tlsSecret) });
   if (pod.countryVolume !== undefined)
     files.push({ name: 'countries', path: paths.countries, source: { ...pod.countryVolume, name: 'countries' } });
+  if (pod.blocklistVolume !== undefined)
+    files.push({ name: 'blocklist', path: paths.blocklist, source: { ...pod.blocklistVolume, name: 'blocklist' } });
   // Optional, so that a missing Secret fails sign-ins but does not keep pods from starting.
   const optional = (secretName: string): Fields => ({
     secret: { secretName, defaultMode: secretMode, optional: true },

@@ -37,6 +37,7 @@ import { newChangeService } from '../../services/data/transactions/transactions.
 import { ShardFeeds } from '../../services/data/watch/shard-feeds.ts';
 import { newWatchService } from '../../services/data/watch/watches.ts';
 import { newBanService } from '../../services/links/bans/bans.ts';
+import { Blocklist } from '../../services/links/blocklist/blocklist.ts';
 import { DomainService } from '../../services/links/domains/domains.ts';
 import type { LinkPolicy } from '../../services/links/fields/link-fields.ts';
 import { newImportExportService } from '../../services/links/import-export/import-export.ts';
@@ -132,14 +133,15 @@ export function fakeServices(
   const { shards = new FakeShards(['i']) } = settings;
   shards.eventsKeepMs = eventsKeepMs;
   const jobs = new FakeMaintenance(shards);
+  const blocklist = new Blocklist();
   const services = servicesOver(
     // The fake random source would repeat the IDs of the earlier services.
-    { ...fakeDependencies(shards), ...(settings.shards && { random: new SystemRandom() }), declared },
+    { ...fakeDependencies(shards), ...(settings.shards && { random: new SystemRandom() }), declared, blocklist },
     hasObjectStore ? jobs : undefined,
     eventsKeepMs,
     settings,
   );
-  return { ...services, shards, jobs };
+  return { ...services, shards, jobs, blocklist };
 }
 
 function clickServices(
@@ -167,8 +169,8 @@ interface Indexes {
   readonly clicks?: IndexReader;
 }
 
-function fixedPolicyOver({ shards }: ServiceDependencies): LinkPolicy {
-  const destinations = withBannedHosts(shards, fixedPolicy.destinations, { allowed: [], blocked: [] });
+function fixedPolicyOver({ shards, blocklist }: ServiceDependencies): LinkPolicy {
+  const destinations = withBannedHosts(shards, fixedPolicy.destinations, { allowed: [], blocked: [], blocklist });
   return { ...fixedPolicy, destinations };
 }
 

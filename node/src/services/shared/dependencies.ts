@@ -5,6 +5,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Random } from '../../ports/random.ts';
 import type { Scrypt } from '../../ports/scrypt.ts';
 import type { CallOptions, ReadOptions, Shards } from '../../ports/shards.ts';
+import type { Blocklist } from '../links/blocklist/blocklist.ts';
 
 export type Sha256 = (bytes: Uint8Array) => Uint8Array;
 
@@ -22,6 +23,8 @@ export interface ServiceDependencies {
   readonly streamMaxBytes?: number | undefined;
   /** Set if the Kubernetes operator runs this node. Returns the words in `node.declaredFile`. */
   readonly declared?: (() => readonly string[]) | undefined;
+  /** Undefined unless `links.blocklistFile` is set. */
+  readonly blocklist?: Blocklist | undefined;
 }
 
 /** Decides which people a client can name as an owner. */

@@ -5,6 +5,7 @@ import { countrySourceCheck } from '../../adapters/visitors/country-file-check.t
 import type { Config } from '../../config/options.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../ports/shards.ts';
+import type { Blocklist } from '../../services/links/blocklist/blocklist.ts';
 import { ownHostSet, publicHosts } from '../../services/links/fields/allowed-urls.ts';
 import { goLinkDomainSet } from '../../services/links/fields/link-domains.ts';
 import type { LinkPolicy } from '../../services/links/fields/link-fields.ts';
@@ -17,6 +18,7 @@ export function linkPolicy(
   config: Config,
   shards: Pick<Shards, 'map'>,
   onMap: (listener: (map: ClusterMap) => void) => void,
+  blocklist?: Blocklist,
 ): LinkPolicy {
   const ownHosts = new Set(ownHostSet([...config.links.ownHosts, ...publicHosts(config.links.publicUrl)]));
   const domainHosts = new Set<string>();
@@ -46,7 +48,7 @@ export function linkPolicy(
   const destinations = withBannedHosts(
     shards,
     { schemes, ownHosts, ownPath, domainHosts, formerHosts },
-    { allowed, blocked },
+    { allowed, blocked, blocklist },
   );
   return {
     destinations,

@@ -91,6 +91,7 @@ import type { JobTools } from '../../services/shared/leader-jobs.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { version } from '../../telemetry/version.ts';
 import { connectBackups, connectMaintenance } from '../chunk/chunk-clients.ts';
+import { blocklistOf } from '../shared/blocklist-file.ts';
 import { connectShards } from '../shared/connect-shards.ts';
 import type { ShardPorts } from '../shared/connect-shards.ts';
 import type { EngineShares } from '../shared/messages.ts';
@@ -101,7 +102,7 @@ import type { WebhookServices } from './webhook-services.ts';
 
 type JobListener = Pick<JobTools, 'onError' | 'onRound'>;
 
-export interface Services extends WebhookServices, Pick<ServiceDependencies, 'declared'> {
+export interface Services extends WebhookServices, Pick<ServiceDependencies, 'declared' | 'blocklist'> {
   readonly engine: RemoteEngine;
   readonly shards: Shards;
   readonly links: LinksService;
@@ -201,6 +202,7 @@ function systemDependencies(config: Config, shards: Services['shards']) {
     scrypt: newQueuedScrypt(),
     streamMaxBytes: config.streams.maxBytes,
     declared: declaredIn(config.node.declaredFile),
+    blocklist: blocklistOf(config.links),
     region: config.node.region === '' ? undefined : config.node.region,
   };
 }
@@ -220,7 +222,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     newSha256: () => createHash('sha256'),
     maxMessageBytes: config.streams.maxMessageBytes,
   };
-  const policy = linkPolicy(config, shards, (listener) => engine.onMap(listener));
+  const policy = linkPolicy(config, shards, (listener) => engine.onMap(listener), dependencies.blocklist);
   const indexes = { local: ports.search, nodes: config.search.nodes, remote: remoteSearch(engine) };
   const counts = newCountBuffer({ ...timedDependencies, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
@@ -235,6 +237,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
     engine,
     shards,
     declared: dependencies.declared,
+    blocklist: dependencies.blocklist,
     links,
     ...clicks,
     search,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs a thread that serves redirects and does nothing else.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '@shortlink/common/assert.ts';
 import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
 import { attachReader } from '../../adapters/rocksdb/rocks-kv-engine.ts';
 import { newQueuedScrypt } from '../../adapters/system/queued-scrypt.ts';
@@ -11,6 +12,7 @@ import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { FileGeolocator } from '../../adapters/visitors/file-geolocator.ts';
 import { TrustedProxies } from '../../adapters/visitors/trusted-proxies.ts';
 import type { Config } from '../../config/options.ts';
+import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { retiredHostsOf } from '../../core/cluster/retired-hosts.ts';
 import { RemoteColdTier } from '../../engine/client/remote-cold-tier.ts';
 import { RemoteEngine } from '../../engine/client/remote-engine.ts';
@@ -41,16 +43,20 @@ import { StaleLinks } from '../../services/links/visit/stale-links.ts';
 import type { MetricsSink } from '../../telemetry/sink.ts';
 import { staleMaxMsOf } from '../engine/engine-settings.ts';
 import { newRequestMemory } from '../memory/request-limiter.ts';
+import { blocklistOf } from '../shared/blocklist-file.ts';
 import { limitConnections, reportDrops } from '../shared/connection-budget.ts';
-import type { DrainThreadCommand, DrainReport, RedirectThreadData } from '../shared/messages.ts';
+import type { BlocklistCommand, DrainThreadCommand, DrainReport, RedirectThreadData } from '../shared/messages.ts';
 import { atOnce, callTime, portChannel } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
 import { openLocalChunks } from './open-local-chunks.ts';
 import { outageLog } from './outage-log.ts';
 
-const root = new ThreadRoot<{ readonly config: Config }, DrainThreadCommand, DrainReport>('redirect');
+const root = new ThreadRoot<{ readonly config: Config }, DrainThreadCommand | BlocklistCommand, DrainReport>(
+  'redirect',
+);
 const { config } = root.data;
-const data = (await root.firstMessage()) as RedirectThreadData;
+const blocklist = blocklistOf(config.links);
+const data = await receiveData();
 const { shares, engine: enginePort, coldTier: coldPort, pool } = data;
 const { parts, metrics } = root;
 const reportIntervalMs = 1000;
@@ -61,6 +67,13 @@ const clientAddress = proxies.clientAddress.bind(proxies);
 
 if (config.redirect.countryHeader !== '' && config.redirect.trustedProxies.length === 0)
   root.logger.warn({}, 'redirect.countryHeader has no effect until you set redirect.trustedProxies');
+
+/** Separates the first table from the rest, so that it can be collected after a reload. */
+async function receiveData(): Promise<RedirectThreadData> {
+  const { blocklist: table, ...rest } = (await root.firstMessage()) as RedirectThreadData;
+  if (blocklist !== undefined) blocklist.table = table;
+  return rest;
+}
 
 function publishCache(cache: LinkCache, sink: MetricsSink): void {
   const { hits, misses, bytes } = cache.takeStats();
@@ -173,7 +186,9 @@ root.run(async () => {
   let isCounting = false;
   engine.onMap((map) => (isCounting = countsClicks(config.clicks.enabled, map)));
   const domains = new DomainTable(configuredHosts(config.links));
-  engine.onMap((map) => domains.update({ ...map, domains: servedDomains(map), retiredHosts: retiredHostsOf(map) }));
+  const updateDomains = (map: ClusterMap): void =>
+    domains.update({ ...map, domains: servedDomains(map, blocklist), retiredHosts: retiredHostsOf(map) });
+  engine.onMap(updateDomains);
   const onDropped = reportDrops('redirect', root);
   const memory = newRequestMemory(config, metrics, onDropped);
   const server = new RedirectServer({
@@ -186,6 +201,7 @@ root.run(async () => {
         consistency: 'linearizable',
         clock: systemClock,
         timeoutMs: config.request.timeoutMs,
+        blocklist,
         onUnavailable: outageLog(root.logger, systemClock),
       },
       known,
@@ -215,5 +231,11 @@ root.run(async () => {
   await untilMapIsCurrent(engine);
   await server.listen(checkedHostPort(config.redirect.address));
   parts.defer(async () => server.close());
-  return () => void server.drain(config.shutdown.lameDuckMs).then(() => root.report({ type: 'drained' }));
+  return (command) => {
+    if (command.type === 'drain')
+      return void server.drain(config.shutdown.lameDuckMs).then(() => root.report({ type: 'drained' }));
+    defined(blocklist, 'the blocklist').table = command.table;
+    const map = shards.map();
+    if (map !== undefined) updateDomains(map);
+  };
 });

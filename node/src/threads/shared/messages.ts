@@ -7,6 +7,7 @@ import type { Config } from '../../config/options.ts';
 import type { Call } from '../../engine/client/calls.ts';
 import type { EngineHealth } from '../../engine/contract/engine-api.ts';
 import type { ChannelService } from '../../ports/node-channel.ts';
+import type { HostTable } from '../../services/links/blocklist/host-table.ts';
 import type { MetricsReport } from '../../telemetry/local-metrics.ts';
 import type { ConnectionPool } from './connection-budget.ts';
 
@@ -81,10 +82,18 @@ export interface RedirectThreadData extends Omit<ShardThreadData, 'config'> {
   readonly readiness: Int32Array<SharedArrayBuffer>;
   /** The memory of the thread's VisitQueue. */
   readonly visits: SharedArrayBuffer;
+  /** The version of `links.blocklistFile` with which the thread starts. */
+  readonly blocklist?: HostTable | undefined;
   /**
    * The connection limit that redirects share with the `live` and `resp` listeners; undefined if neither is configured.
    */
   readonly pool: ConnectionPool | undefined;
+}
+
+/** Passes a version of `links.blocklistFile` to a redirect thread. */
+export interface BlocklistCommand {
+  readonly type: 'useBlocklist';
+  readonly table: HostTable;
 }
 
 export interface ClicksThreadData extends ShardThreadData {

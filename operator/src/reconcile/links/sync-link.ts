@@ -53,7 +53,7 @@ export async function syncLink(sync: Sync, signal: AbortSignal): Promise<LinkOut
     if (link.isExpired) return codeGone(sync, 'the link has expired');
     // A change may have corrected the link. Otherwise, the next reconciliation reports the ban.
     if (link.banned && names.length === 0)
-      return { reason: 'Blocked', message: 'an administrator has banned its owner or a destination', code, shortUrl };
+      return { reason: 'Blocked', message: 'its owner or a destination is banned or on the blocklist', code, shortUrl };
     return { reason: 'Synced', message: `the link is ${fields.disabled ? 'disabled' : 'up to date'}`, code, shortUrl };
   } catch (error) {
     if (!(error instanceof LinkRejectedError) || isRace(error)) throw error;

@@ -81,6 +81,7 @@ function healthSummary({ problems }: ShortLinkClusterStatus): string {
   if (problems === undefined) return 'Healthy';
   if (problems.includes('CertificateInvalid')) return 'Serving: certificates invalid';
   if (problems.some((reason) => reason.endsWith('IndexFull'))) return 'Serving: index full';
+  if (problems.includes('BlocklistUnusable')) return 'Serving: blocklist unusable';
   return problems.includes('PublicUrlCaptured') ? 'Serving: public URL captured' : 'Serving: health unknown';
 }
 

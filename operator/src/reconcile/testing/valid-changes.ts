@@ -62,6 +62,7 @@ const examples: Readonly<Record<string, readonly unknown[]>> = {
   'backup.timeZone': ['Europe/Berlin'],
   'chunks.uploadSchedule': ['@daily', '0 3 * * MON-FRI'],
   'chunks.uploadTimeZone': ['Europe/Berlin'],
+  'links.blocklist': [{ volume: { configMap: { name: 'feeds' } }, file: 'hosts.txt' }],
   'redirect.countryDatabase': [{ volume: { configMap: { name: 'countries' } }, file: 'countries.mmdb' }],
 };
 

@@ -95,7 +95,7 @@ test('an unblocked link stays stopped until it is corrected', async () => {
   await send('PUT', 'bans/host/bad.example');
   await scan({ kind: 'host', value: 'bad.example' });
   expect(await send('POST', 'links:unblock', { code: 'phish' })).toMatchObject({
-    warnings: [expect.stringContaining('a ban still stops the link')],
+    warnings: [expect.stringContaining('a ban or the blocklist still stops the link')],
   });
   expect(await send('PATCH', 'links/phish', { title: 'Login' })).toMatchObject({ banned: true });
   expect(await send('PATCH', 'links/phish', { url: good })).not.toHaveProperty('banned');

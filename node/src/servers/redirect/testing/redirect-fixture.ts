@@ -9,6 +9,7 @@ import { systemTimers } from '../../../adapters/system/system-timers.ts';
 import type { Domain } from '../../../core/cluster/cluster-map.ts';
 import type { Shards } from '../../../ports/shards.ts';
 import { VisitorClassifier } from '../../../services/analytics/visitors/visitors.ts';
+import { Blocklist } from '../../../services/links/blocklist/blocklist.ts';
 import type { NewLink } from '../../../services/links/fields/link-fields.ts';
 import { newLinksService } from '../../../services/links/links.ts';
 import { LinkGate } from '../../../services/links/visit/link-gate.ts';
@@ -63,13 +64,14 @@ export async function startRedirects(settings: Settings = {}) {
   const visitors = new VisitorClassifier({ countryOf: () => undefined });
   const domains = new DomainTable();
   domains.update({ domains: [{ name: 'default', aliases: [], ...settings.domain }] });
+  const blocklist = new Blocklist();
   const counted: string[] = [];
   const countedUrls: string[] = [];
   const ruleUrls: (string | undefined)[] = [];
   const server = new RedirectServer({
     resolver: newRedirectService(
       source,
-      { consistency: 'linearizable', clock: systemClock, timeoutMs: 1000 },
+      { consistency: 'linearizable', clock: systemClock, timeoutMs: 1000, blocklist },
       undefined,
       stale,
     ),
@@ -101,6 +103,7 @@ export async function startRedirects(settings: Settings = {}) {
   return {
     domains,
     shards,
+    blocklist,
     links,
     quorum,
     counted,

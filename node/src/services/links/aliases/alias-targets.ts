@@ -87,7 +87,10 @@ async function readStatuses(
   const statuses = new Map<string, LinkStatus>();
   const live: Link[] = [];
   for (const [code, { link, removal, isBlocked }] of await readHolders(dependencies, codes, options)) {
-    const isBanned = link !== undefined && removal === undefined && isStoppedByBan(dependencies.shards.map(), link);
+    const isBanned =
+      link !== undefined &&
+      removal === undefined &&
+      isStoppedByBan(dependencies.shards.map(), dependencies.blocklist, link);
     if (isBlocked || isBanned) statuses.set(code, 'blocked');
     else if (removal !== undefined) statuses.set(code, removal);
     else if (link !== undefined && !isAliasUrl(link.url)) live.push(link);

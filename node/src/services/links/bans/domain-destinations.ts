@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Applies host bans to the destinations and contacts of domains. These cannot be blocked like a link, so they are
-// ignored for as long as the ban exists. The settings are kept, and apply again when the ban is lifted.
+// Applies host bans and the blocklist to the destinations and contacts of domains. These cannot be blocked like a link, so
+// they are ignored for as long as they match. The settings are kept, and apply again afterwards.
 import type { ClusterMap, Domain } from '../../../core/cluster/cluster-map.ts';
+import type { Blocklist } from '../blocklist/blocklist.ts';
 import { hostMatcher } from '../fields/host-lists.ts';
 import { bannedValues } from '../write/restrictions.ts';
 
@@ -13,9 +14,12 @@ export function withoutDestinations<T extends Destinations>(domain: T, isBanned:
 }
 
 /** Returns the domains as they are served to visitors. */
-export function servedDomains({ domains = [], bans }: Pick<ClusterMap, 'domains' | 'bans'>): readonly Domain[] {
-  if (bans === undefined || domains.length === 0) return domains;
-  const isBanned = hostMatcher(bannedValues(bans, 'host'));
+export function servedDomains(
+  { domains = [], bans }: Pick<ClusterMap, 'domains' | 'bans'>,
+  blocklist?: Blocklist,
+): readonly Domain[] {
+  if ((bans ?? blocklist) === undefined || domains.length === 0) return domains;
+  const isBanned = hostMatcher(bannedValues(bans, 'host'), blocklist);
   return domains.map(({ site, ...domain }) => ({
     ...withoutDestinations(domain, isBanned),
     site: isBanned(site?.contactUrl) ? { ...site, contactUrl: undefined } : site,

@@ -54,7 +54,7 @@ export class DomainService {
 
   /** Returns a builder of short URLs that follows this node's copy of the cluster map. */
   shortUrls(configured = '', fallback = ''): ShortUrls {
-    return new ShortUrls(configured, () => this.#shards.map(), fallback);
+    return new ShortUrls(configured, () => this.#shards.map(), fallback, this.#dependencies.blocklist);
   }
 
   /** The default domain comes first. */

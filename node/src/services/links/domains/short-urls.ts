@@ -4,6 +4,7 @@
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { BannableLink } from '../../../core/links/reads/resolution.ts';
+import type { Blocklist } from '../blocklist/blocklist.ts';
 import { isStoppedByBan } from '../fields/banned-links.ts';
 import { captorOf } from './public-url.ts';
 import type { DomainMap } from './public-url.ts';
@@ -21,16 +22,18 @@ export class ShortUrls {
   readonly #configured: string;
   readonly #map: () => ServedMap | undefined;
   readonly #fallback: string;
+  readonly #blocklist: Blocklist | undefined;
   #roots: Roots | undefined;
 
   /**
    * @param configured the configured base of the default domain, which is empty or `:PORT` if it is unknown
    * @param fallback replaces a captured base if the default domain has no other host
    */
-  constructor(configured: string, map: () => ServedMap | undefined, fallback = '') {
+  constructor(configured: string, map: () => ServedMap | undefined, fallback = '', blocklist?: Blocklist) {
     this.#configured = configured;
     this.#map = map;
     this.#fallback = fallback;
+    this.#blocklist = blocklist;
   }
 
   /** The current base of the default domain, which is empty or `:PORT` if it is unknown. */
@@ -50,9 +53,9 @@ export class ShortUrls {
     return root && `${root}/${encodeURI(path)}`;
   }
 
-  /** Whether a ban stops the link's short URL from redirecting. */
+  /** Whether a ban or the blocklist stops the link's short URL from redirecting. */
   isBanned(link: BannableLink): boolean {
-    return isStoppedByBan(this.#map(), link);
+    return isStoppedByBan(this.#map(), this.#blocklist, link);
   }
 
   /** Like `of`, but completes a base of `:PORT` with the host that the client used. */

@@ -10,6 +10,12 @@ interface HostPatterns {
   readonly blocked: readonly string[];
   /** Like `blocked`, but set by administrators at run time. */
   readonly banned?: readonly string[] | undefined;
+  readonly blocklist?: ListedHosts | undefined;
+}
+
+/** The hosts of `links.blocklistFile`. */
+interface ListedHosts {
+  entryFor(host: string): string | undefined;
 }
 
 /** `example.com` matches only that host. `*.example.com` matches its subdomains, at any depth. */
@@ -17,14 +23,16 @@ export class HostLists implements HostPatterns {
   readonly allowed: readonly string[];
   readonly blocked: readonly string[];
   readonly banned: readonly string[];
+  readonly blocklist: ListedHosts | undefined;
   readonly #banned: ReadonlySet<string>;
   readonly #allowed: ReadonlySet<string>;
   readonly #blocked: ReadonlySet<string>;
 
-  constructor({ allowed, blocked, banned = [] }: HostPatterns) {
+  constructor({ allowed, blocked, banned = [], blocklist }: HostPatterns) {
     this.allowed = allowed;
     this.blocked = blocked;
     this.banned = banned;
+    this.blocklist = blocklist;
     this.#banned = new Set(banned.map(canonicalPattern));
     this.#allowed = new Set(allowed.map(canonicalPattern));
     this.#blocked = new Set(blocked.map(canonicalPattern));
@@ -35,16 +43,19 @@ export class HostLists implements HostPatterns {
    * host, such as `mailto:` URLs, are restricted only by their scheme.
    */
   rejection(hostname: string): string | undefined {
-    if (hostname === '' || this.#allowed.size + this.#blocked.size + this.#banned.size === 0) return undefined;
+    const patterns = this.#allowed.size + this.#blocked.size + this.#banned.size;
+    if (hostname === '' || (patterns === 0 && this.blocklist === undefined)) return undefined;
     const host = hostNameOf(hostname);
-    if (matches(this.#banned, host)) return `${host}, which an administrator has banned`;
-    if (matches(this.#blocked, host)) return `${host}, which is blocked by links.blockedDestinations`;
-    if (this.#allowed.size === 0 || matches(this.#allowed, host)) return undefined;
+    if (matchesPattern(this.#banned, host)) return `${host}, which an administrator has banned`;
+    if (matchesPattern(this.#blocked, host)) return `${host}, which is blocked by links.blockedDestinations`;
+    if (this.blocklist?.entryFor(host) !== undefined) return `${host}, which is on the blocklist`;
+    if (this.#allowed.size === 0 || matchesPattern(this.#allowed, host)) return undefined;
     return `${host}, which is not in links.allowedDestinations`;
   }
 }
 
-function matches(patterns: ReadonlySet<string>, host: string): boolean {
+/** The patterns and the host must be in canonical form. */
+export function matchesPattern(patterns: ReadonlySet<string>, host: string): boolean {
   for (let dot = host.indexOf('.'); dot !== -1; dot = host.indexOf('.', dot + 1))
     if (patterns.has(`*${host.slice(dot)}`)) return true;
   return patterns.has(host);
@@ -54,14 +65,17 @@ export function canonicalPattern(pattern: string): string {
   return pattern.startsWith('*.') ? `*.${hostNameOf(pattern.slice(2))}` : hostNameOf(pattern);
 }
 
-/** Returns a function that tests whether a URL is on one of these hosts or patterns. */
-export function hostMatcher(patterns: readonly string[]): (url: string | undefined) => boolean {
-  if (patterns.length === 0) return () => false;
-  const hosts = new HostLists({ allowed: [], blocked: patterns });
+/** Returns a function that tests whether a URL is on one of these hosts or patterns, or on the blocklist. */
+export function hostMatcher(
+  patterns: readonly string[],
+  blocklist?: ListedHosts,
+): (url: string | undefined) => boolean {
+  if (patterns.length === 0 && blocklist === undefined) return () => false;
+  const hosts = new HostLists({ allowed: [], blocked: patterns, blocklist });
   return (url) => url !== undefined && hosts.rejection(hostnameOf(url)) !== undefined;
 }
 
 /** Redirects call this, so the usual form of a URL is not parsed. */
-function hostnameOf(url: string): string {
+export function hostnameOf(url: string): string {
   return /^https?:\/\/([a-z][a-z\d.-]*\.[a-z]+)\//.exec(url)?.[1] ?? URL.parse(url)?.hostname ?? '';
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Resolves codes to URLs for redirects, with one read for many codes. Bans are applied to each result after the link
-// cache, so adding or lifting one invalidates nothing.
+// Resolves codes to URLs for redirects, with one read for many codes. Bans and the blocklist are applied to each result
+// after the link cache, so changing them invalidates nothing.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
@@ -16,6 +16,7 @@ import type { Clock } from '../../../ports/clock.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import type { Consistency, ReadOptions, Shards } from '../../../ports/shards.ts';
 import { shardOfCode } from '../../shared/find-shard.ts';
+import type { Blocklist } from '../blocklist/blocklist.ts';
 import { isStoppedByBan } from '../fields/banned-links.ts';
 import type { StaleLinks } from './stale-links.ts';
 
@@ -61,6 +62,7 @@ export interface RedirectPolicy {
   readonly consistency: Consistency;
   readonly clock: Clock;
   readonly timeoutMs: number;
+  readonly blocklist?: Blocklist | undefined;
   /** Called with the cause whenever a shard fails a read, so that its visitors get a stale redirect or 503. */
   readonly onUnavailable?: ((shard: ShardId, error: ServiceError) => void) | undefined;
 }
@@ -91,7 +93,7 @@ export function newRedirectService(
       if (map === undefined) return unavailable;
       if (!isLinkCode(code)) return impossibleCode;
       const resolution = known?.find(shardOfLink(map, code), code);
-      return resolution && withBans(map, resolution);
+      return resolution && withBans(map, policy.blocklist, resolution);
     },
     groupOf: (code) => {
       const map = shards.map();
@@ -115,11 +117,15 @@ export function newRedirectService(
   };
 }
 
-/** A link that a ban stops is resolved as if it were blocked. */
-function withBans(map: ClusterMap | undefined, resolution: LinkResolution): LinkResolution {
-  if (map?.bans === undefined) return resolution;
+/** A link that a ban or the blocklist stops is resolved as if it were blocked. */
+function withBans(
+  map: ClusterMap | undefined,
+  blocklist: Blocklist | undefined,
+  resolution: LinkResolution,
+): LinkResolution {
+  if (map?.bans === undefined && blocklist === undefined) return resolution;
   const link = bannableLinkOf(resolution);
-  if (link === undefined || !isStoppedByBan(map, link)) return resolution;
+  if (link === undefined || !isStoppedByBan(map, blocklist, link)) return resolution;
   return resolution.kind === 'gone' ? blockedAndExpired : blocked;
 }
 
@@ -147,12 +153,19 @@ async function resolveOrStale(
   shards: Shards,
   shard: ShardId,
   codes: readonly string[],
-  { stale, onUnavailable, consistency, clock, timeoutMs }: RedirectPolicy & { readonly stale: StaleLinks | undefined },
+  {
+    stale,
+    onUnavailable,
+    consistency,
+    clock,
+    timeoutMs,
+    blocklist,
+  }: RedirectPolicy & { readonly stale: StaleLinks | undefined },
 ) {
   const read = async () =>
-    resolveCodes(shards, shard, codes, { ...readWithin(clock, timeoutMs, consistency), onUnavailable });
+    resolveCodes(shards, shard, codes, { ...readWithin(clock, timeoutMs, consistency), onUnavailable, blocklist });
   if (stale === undefined) return read();
-  const limits = { clock, timeoutMs, maxAgeMs: stale.maxMs };
+  const limits = { clock, timeoutMs, blocklist, maxAgeMs: stale.maxMs };
   const deadlineMs = stale.deadlineMs();
   const confirmed = await stale.confirm(shard, read);
   if (confirmed === undefined) return resolveStale(shards, shard, codes, { ...limits, reportsMisses: true });
@@ -166,9 +179,7 @@ async function resolveOrStale(
   });
 }
 
-interface StaleRead {
-  readonly clock: Clock;
-  readonly timeoutMs: number;
+interface StaleRead extends Pick<RedirectPolicy, 'clock' | 'timeoutMs' | 'blocklist'> {
   readonly maxAgeMs: number;
   readonly reportsMisses?: boolean;
 }
@@ -178,11 +189,15 @@ async function resolveStale(
   shards: Shards,
   shard: ShardId,
   codes: readonly string[],
-  { clock, timeoutMs, maxAgeMs, reportsMisses = false }: StaleRead,
+  { clock, timeoutMs, blocklist, maxAgeMs, reportsMisses = false }: StaleRead,
 ) {
   let ageMs = Number.POSITIVE_INFINITY;
   const onAge = (reportedMs: number): void => void (ageMs = reportedMs);
-  const resolutions = await resolveCodes(shards, shard, codes, { ...readWithin(clock, timeoutMs, 'stale'), onAge });
+  const resolutions = await resolveCodes(shards, shard, codes, {
+    ...readWithin(clock, timeoutMs, 'stale'),
+    onAge,
+    blocklist,
+  });
   if (ageMs > maxAgeMs) return undefined;
   return resolutions?.map(async (resolution): Promise<Resolution> => {
     const link = await resolution;
@@ -202,7 +217,7 @@ async function resolveCodes(
   shards: Shards,
   shard: ShardId,
   codes: readonly string[],
-  { onUnavailable, ...policy }: ReadOptions & Pick<RedirectPolicy, 'onUnavailable'>,
+  { onUnavailable, blocklist, ...policy }: ReadOptions & Pick<RedirectPolicy, 'onUnavailable' | 'blocklist'>,
 ) {
   const failed = (error: unknown): undefined => {
     if (!(error instanceof ServiceError)) throw error;
@@ -214,10 +229,10 @@ async function resolveCodes(
   return resolutions?.map((resolution) =>
     resolution instanceof Promise
       ? resolution.then(
-          (later) => (later === undefined ? unavailable : withBans(shards.map(), later)),
+          (later) => (later === undefined ? unavailable : withBans(shards.map(), blocklist, later)),
           (error: unknown) => failed(error) ?? unconfirmed,
         )
-      : withBans(map, resolution),
+      : withBans(map, blocklist, resolution),
   );
 }
 

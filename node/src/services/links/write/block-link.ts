@@ -37,8 +37,12 @@ export async function blockLink(
   if (result.kind !== 'link' && result.kind !== 'deleted') throw failureOf(result);
   const target = blocked && result.kind === 'link' ? targetCodeOf(result.link) : undefined;
   if (target !== undefined) return [`${code} is an alias; this does not block its target, ${target}`];
-  if (!blocked && result.kind === 'link' && isStoppedByBan(dependencies.shards.map(), result.link))
-    return ['a ban still stops the link; change its banned destination or owner, or lift the ban'];
+  if (
+    !blocked &&
+    result.kind === 'link' &&
+    isStoppedByBan(dependencies.shards.map(), dependencies.blocklist, result.link)
+  )
+    return ['a ban or the blocklist still stops the link; link explain names the cause'];
   const error = result.kind === 'link' && !result.link.disabled ? revivalError(dependencies, result.link) : undefined;
   return error === undefined ? [] : [`the link redirects again, although ${error.message}`];
 }

@@ -25,7 +25,7 @@ export function bannedValues(bans: readonly Ban[] | undefined, kind: Ban['kind']
 export function withBannedHosts(
   shards: Pick<Shards, 'map'>,
   policy: DestinationPolicy,
-  options: Pick<HostLists, 'allowed' | 'blocked'>,
+  options: Pick<HostLists, 'allowed' | 'blocked'> & Partial<Pick<HostLists, 'blocklist'>>,
 ): DestinationPolicy {
   let known: readonly Ban[] | undefined;
   let lists = new HostLists(options);
