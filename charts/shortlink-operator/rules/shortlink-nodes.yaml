@@ -38,6 +38,22 @@ groups:
         expr: |-
           1 - sum by (namespace, shortlink_cluster) (rate(shortlink_node_redirect_seconds_bucket{le="0.25"}[6h]))
           / sum by (namespace, shortlink_cluster) (rate(shortlink_node_redirect_seconds_count[6h]))
+      - record: shortlink:create_errors:ratio_rate5m
+        expr: |-
+          sum by (namespace, shortlink_cluster) (rate(shortlink_node_link_creates_total{outcome="serverError"}[5m]))
+          / sum by (namespace, shortlink_cluster) (rate(shortlink_node_link_creates_total{outcome!="clientError"}[5m]))
+      - record: shortlink:create_errors:ratio_rate30m
+        expr: |-
+          sum by (namespace, shortlink_cluster) (rate(shortlink_node_link_creates_total{outcome="serverError"}[30m]))
+          / sum by (namespace, shortlink_cluster) (rate(shortlink_node_link_creates_total{outcome!="clientError"}[30m]))
+      - record: shortlink:create_errors:ratio_rate1h
+        expr: |-
+          sum by (namespace, shortlink_cluster) (rate(shortlink_node_link_creates_total{outcome="serverError"}[1h]))
+          / sum by (namespace, shortlink_cluster) (rate(shortlink_node_link_creates_total{outcome!="clientError"}[1h]))
+      - record: shortlink:create_errors:ratio_rate6h
+        expr: |-
+          sum by (namespace, shortlink_cluster) (rate(shortlink_node_link_creates_total{outcome="serverError"}[6h]))
+          / sum by (namespace, shortlink_cluster) (rate(shortlink_node_link_creates_total{outcome!="clientError"}[6h]))
   - name: shortlink-requests
     rules:
       - alert: ShortLinkRedirectsFailing
@@ -88,6 +104,30 @@ groups:
           summary: Redirects in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are intermittently slow.
           description: '{{ $value | humanizePercentage }} of redirects in the last six hours took longer than 250 ms.'
           runbook_url: RUNBOOKS/ShortLinkRedirectLatencyBudgetBurning.md
+      - alert: ShortLinkCreatesFailing
+        expr: |-
+          shortlink:create_errors:ratio_rate1h > 14.4 * 0.001
+          and shortlink:create_errors:ratio_rate5m > 14.4 * 0.001
+          and sum by (namespace, shortlink_cluster) (increase(shortlink_node_link_creates_total{outcome="serverError"}[1h])) > 10
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Creates in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are failing.
+          description: '{{ $value | humanizePercentage }} of valid creates in the last hour failed. At this rate, the 30-day error budget of 0.1% is exhausted in about two days or less.'
+          runbook_url: RUNBOOKS/ShortLinkCreatesFailing.md
+      - alert: ShortLinkCreateErrorBudgetBurning
+        expr: |-
+          shortlink:create_errors:ratio_rate6h > 6 * 0.001
+          and shortlink:create_errors:ratio_rate30m > 6 * 0.001
+          and sum by (namespace, shortlink_cluster) (increase(shortlink_node_link_creates_total{outcome="serverError"}[6h])) > 10
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Creates in {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are failing intermittently.
+          description: '{{ $value | humanizePercentage }} of valid creates in the last six hours failed. At this rate, the 30-day error budget of 0.1% is exhausted within five days.'
+          runbook_url: RUNBOOKS/ShortLinkCreateErrorBudgetBurning.md
       - alert: ShortLinkApiErrors
         expr: |-
           sum by (namespace, shortlink_cluster) (rate(shortlink_node_api_requests_total{outcome="serverError"}[5m]))

@@ -86,6 +86,68 @@ tests:
       - eval_time: 7h
         alertname: ShortLinkRedirectErrorBudgetBurning
         exp_alerts: []
+  - name: 'ShortLinkCreatesFailing fires: one of twenty fails, among many invalid requests'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="ok"}'
+        values: '0+570x90'
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="serverError"}'
+        values: '0+30x90'
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="clientError"}'
+        values: '0+6000x90'
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: ShortLinkCreatesFailing
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              severity: critical
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'Creates in web/links are failing.'
+              description: '5% of valid creates in the last hour failed. At this rate, the 30-day error budget of 0.1% is exhausted in about two days or less.'
+              runbook_url: 'RUNBOOKS/ShortLinkCreatesFailing.md'
+  - name: 'ShortLinkCreatesFailing is quiet: it is over'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="ok"}'
+        values: '0+570x90'
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="serverError"}'
+        values: '0+30x60 1800x30'
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: ShortLinkCreatesFailing
+        exp_alerts: []
+  - name: 'ShortLinkCreateErrorBudgetBurning fires: one of a hundred creates fails for hours'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="ok"}'
+        values: '0+594x480'
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="serverError"}'
+        values: '0+6x480'
+    alert_rule_test:
+      - eval_time: 7h
+        alertname: ShortLinkCreateErrorBudgetBurning
+        exp_alerts:
+          - exp_labels:
+              namespace: web
+              severity: warning
+              shortlink_cluster: links
+            exp_annotations:
+              summary: 'Creates in web/links are failing intermittently.'
+              description: '1% of valid creates in the last six hours failed. At this rate, the 30-day error budget of 0.1% is exhausted within five days.'
+              runbook_url: 'RUNBOOKS/ShortLinkCreateErrorBudgetBurning.md'
+  - name: 'ShortLinkCreateErrorBudgetBurning is quiet: one of a thousand fails, which the budget allows'
+    interval: 1m
+    input_series:
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="ok"}'
+        values: '0+5994x480'
+      - series: 'shortlink_node_link_creates_total{namespace="web", shortlink_cluster="links", pod="links-0", outcome="serverError"}'
+        values: '0+6x480'
+    alert_rule_test:
+      - eval_time: 7h
+        alertname: ShortLinkCreateErrorBudgetBurning
+        exp_alerts: []
   - name: 'ShortLinkRedirectsSlow fires: a third takes longer than 250 ms'
     interval: 1m
     input_series:

@@ -61,6 +61,11 @@ export const requestMetrics = {
     labels: { transport: ['http', 'grpc'], outcome: ['ok', 'clientError', 'serverError'] },
     help: 'API requests. Each message on a streaming call counts as one.',
   },
+  shortlink_node_link_creates_total: {
+    type: 'counter',
+    labels: { outcome: ['ok', 'clientError', 'serverError'] },
+    help: 'Links whose creation was requested through the HTTP or gRPC API, without imports and transactions. A batch that fails as a whole counts as one.',
+  },
   shortlink_node_api_request_seconds: {
     type: 'histogram',
     labels: { transport: ['http', 'grpc'] },

@@ -75,13 +75,16 @@ export function countResponse(
 ): void {
   const outcome = error === undefined ? 'ok' : errorKinds[error.kind].http < 500 ? 'clientError' : 'serverError';
   metrics.add('shortlink_node_api_requests_total', 1, { transport: 'grpc', outcome });
+  const path = call.getPath();
+  if (path.endsWith('/CreateLink') || (error !== undefined && path.endsWith('/BatchCreateLinks')))
+    metrics.add('shortlink_node_link_creates_total', 1, { outcome });
   const durationMs = clock.monotonicMs() - startedMs;
   metrics.observe('shortlink_node_api_request_seconds', durationMs / 1000, { transport: 'grpc' });
   if (error === undefined && requestLog?.isSlow(durationMs) !== true) return;
   requestLog?.record({
     requestId: requestIdOf(call.metadata.get(requestIdHeader)[0]),
     transport: 'grpc',
-    operation: call.getPath(),
+    operation: path,
     caller: actorOf(call).name,
     durationMs,
     memoryWaitMs: memoryWaitsMs.get(call.metadata) ?? 0,

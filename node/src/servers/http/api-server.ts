@@ -144,6 +144,8 @@ export class ApiServer {
     }
     const outcome = result.status < 400 ? 'ok' : result.status < 500 ? 'clientError' : 'serverError';
     metrics.add('shortlink_node_api_requests_total', 1, { transport: 'http', outcome });
+    if (served.operation === 'createLink' || (served.operation === 'createLinks' && outcome !== 'ok'))
+      metrics.add('shortlink_node_link_creates_total', 1, { outcome });
     metrics.observe('shortlink_node_api_request_seconds', (performance.now() - startMs) / 1000, { transport: 'http' });
     served.finish('http', result.status);
     this.#send(served, asksForCharset(message.headers.accept) ? withCharset(result) : result);

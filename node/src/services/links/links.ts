@@ -63,6 +63,8 @@ import { drawRoutingHint } from './write/routing-hint.ts';
 import { transferLink } from './write/transfer-link.ts';
 import type { TransferOptions } from './write/transfer-link.ts';
 import { checkDeletion, checkUpdates } from './write/write-rules.ts';
+import { countingRows } from './write/count-creates.ts';
+import type { MetricsSink } from '../../telemetry/sink.ts';
 
 interface FoundLink {
   readonly link: Link;
@@ -124,14 +126,15 @@ export interface LinksService {
  * are not combined.
  */
 export function newLinksService(
-  dependencies: FinderDependencies & PurgeDependencies,
+  dependencies: FinderDependencies & PurgeDependencies & { readonly metrics?: MetricsSink },
   policy: LinkPolicy,
   soon: (run: () => void) => void = (run) => run(),
 ): LinksService {
   const { shards } = dependencies;
   const context = { ...dependencies, policy };
-  const createMany = newCreateMany(dependencies, policy);
-  const createOne = batchCreates(createMany, soon);
+  const uncounted = newCreateMany(dependencies, policy);
+  const createMany = countingRows(uncounted, dependencies.metrics);
+  const createOne = batchCreates(uncounted, soon);
   return {
     get hostLists() {
       return policy.destinations.hostLists;

@@ -227,7 +227,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const counts = newCountBuffer({ ...timedDependencies, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
   const search = searchService(config, { ...dependencies, policy }, indexes);
-  const links = newLinksService({ ...dependencies, search, clickDelay: clickDelay(config) }, policy, atIterationEnd);
+  const links = newLinksService({ ...dependencies, search, metrics, clickDelay: clickDelay(config) }, policy, atIterationEnd);
   const maintenance = ports.maintenance && connectMaintenance(ports.maintenance);
   const clicks = clickServices(
     { ...dependencies, links, search, reader: ports.clicks ?? newClickReader(dependencies) },
