@@ -8,6 +8,7 @@ export const routes = {
   findLink: { method: 'GET', path: '/api/v1/links:find', hasIdempotencyKey: false },
   updateLink: { method: 'PATCH', path: '/api/v1/links/{code}', hasIdempotencyKey: true },
   deleteLink: { method: 'DELETE', path: '/api/v1/links/{code}', hasIdempotencyKey: true },
+  explainUrl: { method: 'GET', path: '/api/v1/links:explain', hasIdempotencyKey: false },
   linkHistory: { method: 'GET', path: '/api/v1/links:history', hasIdempotencyKey: false },
   restoreLink: { method: 'POST', path: '/api/v1/links:restore', hasIdempotencyKey: true },
   resetClicks: { method: 'POST', path: '/api/v1/clicks:reset', hasIdempotencyKey: true },

@@ -61,6 +61,11 @@ export interface Methods {
     readonly idempotencyKey?: HeaderOptions['idempotencyKey'];
     readonly ack?: HeaderOptions['ack'];
   }, options?: CallOptions) => Promise<void>;
+  /** Explain what a visitor of a URL gets. Runs the decision of a redirect for a browser that matches no rule, without using a visit or counting a click. A caller who is limited to one owner gets 404 unless the URL names one of their links. */
+  readonly explainUrl: (input: {
+    /** The URL as the visitor has it. The scheme is optional. */
+    readonly url: string;
+  }, options?: CallOptions) => Promise<UrlExplanation>;
   /** List the versions of a link. Also works for a deleted or expired link, for as long as it is kept. */
   readonly linkHistory: (input: {
     /** The short code. */
@@ -2269,6 +2274,29 @@ export interface ExpiryPolicy {
   readonly keepDays?: number;
 }
 
+export interface ExplainedVisit {
+  /** The HTTP status that the visitor gets. */
+  readonly status: number;
+  /** The Location header of a redirect. That of an alias is relative. */
+  readonly location?: string;
+  readonly reason: VisitReason;
+  /** The reason in words. */
+  readonly message: string;
+  /** The link that the URL names, if any. */
+  readonly code?: string;
+  /** The owner of that link, unless it has been erased. */
+  readonly creatorId?: string;
+  /** The `url` of that link, unless it has been erased. */
+  readonly destination?: string;
+  /** The ban that stops the link. */
+  readonly ban?: {
+    readonly kind: "host" | "owner";
+    readonly value: string;
+  };
+  /** The entry of the blocklist that stops the link. It starts with `*.` if it includes subdomains. */
+  readonly blocklistEntry?: string;
+}
+
 export interface ExportPage {
   readonly links: ReadonlyArray<ExportedLink>;
   /** The URL under which the default domain's links are served, if the node knows it. */
@@ -4374,6 +4402,33 @@ export interface Uploads {
   }>;
 }
 
+export interface UrlExplanation {
+  /** The HTTP status that the visitor gets. */
+  readonly status: number;
+  /** The Location header of a redirect. That of an alias is relative. */
+  readonly location?: string;
+  readonly reason: VisitReason;
+  /** The reason in words. */
+  readonly message: string;
+  /** The link that the URL names, if any. */
+  readonly code?: string;
+  /** The owner of that link, unless it has been erased. */
+  readonly creatorId?: string;
+  /** The `url` of that link, unless it has been erased. */
+  readonly destination?: string;
+  /** The ban that stops the link. */
+  readonly ban?: {
+    readonly kind: "host" | "owner";
+    readonly value: string;
+  };
+  /** The entry of the blocklist that stops the link. It starts with `*.` if it includes subdomains. */
+  readonly blocklistEntry?: string;
+  /** For an alias, the visit of its target that follows, if the caller may read that link. */
+  readonly target?: ExplainedVisit;
+  /** Why a visitor may get another response. */
+  readonly warnings?: ReadonlyArray<string>;
+}
+
 export interface User {
   /** The user’s links and changes are attributed to `user:ID`. */
   readonly id: string;
@@ -4536,6 +4591,8 @@ export interface UtmValues {
   readonly term?: string;
   readonly content?: string;
 }
+
+export type VisitReason = "redirect" | "alias" | "password" | "confirmation" | "preview" | "scheduled" | "expired" | "usedUp" | "deleted" | "disabled" | "blocked" | "banned" | "blocklisted" | "brokenAlias" | "noPreview" | "unknownCode" | "root" | "retiredHost" | "file" | "malformed";
 
 export interface VisitorPage {
   readonly html: string;

@@ -49,7 +49,8 @@ test('a node follows its blocklist, and survives the versions that it cannot use
   await expect.poll(problems, patience).toEqual([]);
   await expect(api.createLink({ body: { url: 'https://login-7.bad.example/' } })).rejects.toThrow('on the blocklist');
 
-  await cluster.restart(0);
+  await node.terminate();
+  await node.startUntilReady();
   expect(await statuses()).toEqual(['404', '302', '404']);
 
   publish('<html>Too many requests</html>\n');

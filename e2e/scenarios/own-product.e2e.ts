@@ -36,7 +36,10 @@ const laterWrites = `
 
 /** Returns the commands of the section whose heading starts with these words. */
 function blocksOf(heading: string): readonly string[] {
-  const section = defined(guide.split('\n## ').find((text) => text.startsWith(heading)), heading);
+  const section = defined(
+    guide.split('\n## ').find((text) => text.startsWith(heading)),
+    heading,
+  );
   return [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, block]) => String(block));
 }
 
@@ -46,7 +49,11 @@ async function start(postgresHost: string) {
   const [token, blocklist, feed] = ['token', 'hosts.txt', 'feed.txt'].map((name) => join(folder.path, name));
   writeFileSync(String(token), adminToken);
   writeFileSync(String(feed), '# A feed\n127.0.0.1\tlogin.bad.example\n');
-  const set = [`auth.adminTokenFile=${token}`, 'links.publicUrl=https://go.example', `links.blocklistFile=${blocklist}`];
+  const set = [
+    `auth.adminTokenFile=${token}`,
+    'links.publicUrl=https://go.example',
+    `links.blocklistFile=${blocklist}`,
+  ];
   const cluster = await TestCluster.start({ nodes: 1, set });
   onTestFinished(async () => cluster[Symbol.asyncDispose]());
   const node = cluster.node(0);
@@ -62,10 +69,14 @@ async function start(postgresHost: string) {
     BLOCKLIST: blocklist,
   };
   const shell = async (...blocks: readonly string[]): Promise<string> =>
-    (await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', blocks.join('\n')], { cwd: folder.path, env })).stdout.trim();
+    (
+      await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', blocks.join('\n')], { cwd: folder.path, env })
+    ).stdout.trim();
   /** Returns the status and the location. Only a browser's visit is a click. */
   const visit = async (host: string, code: string, agent: string = userAgents.googlebot): Promise<string> =>
-    shell(`curl -s -o /dev/null -w '%{http_code} %{redirect_url}' -A '${agent}' -H 'Host: ${host}' ${node.redirect}/${code}`);
+    shell(
+      `curl -s -o /dev/null -w '%{http_code} %{redirect_url}' -A '${agent}' -H 'Host: ${host}' ${node.redirect}/${code}`,
+    );
   return { node, shell, visit };
 }
 
@@ -89,11 +100,16 @@ test('the guide serves a customer from onboarding to erasure', { timeout: 400_00
   await expect(customer.createLink({ body: foreign })).rejects.toMatchObject({ status: 403 });
 
   for (let i = 0; i < 2; i++) expect(await acme('sale', userAgents.iPhone)).toBe('302 https://acme.example/sale');
-  await expect.poll(async () => shell(`ACME_TOKEN=${token}`, ...blocksOf('Show')), patience).toBe('https://go.acme.example/sale 2');
+  await expect
+    .poll(async () => shell(`ACME_TOKEN=${token}`, ...blocksOf('Show')), patience)
+    .toBe('https://go.acme.example/sale 2');
 
   postgres.query(oldTable);
   await shell(...blocksOf('Move in'));
-  expect([await acme('menu'), await acme('flyer')]).toEqual(['302 https://acme.example/menu', '302 https://acme.example/flyer']);
+  expect([await acme('menu'), await acme('flyer')]).toEqual([
+    '302 https://acme.example/menu',
+    '302 https://acme.example/flyer',
+  ]);
   postgres.query(laterWrites);
   await shell(...blocksOf('Move in'));
   expect(await Promise.all(['menu', 'late', 'event', 'flyer'].map(async (code) => acme(code)))).toEqual([
@@ -102,7 +118,9 @@ test('the guide serves a customer from onboarding to erasure', { timeout: 400_00
     '410',
     '410',
   ]);
-  expect(await customer.getLink({ code: 'late@go.acme.example' })).toMatchObject({ createdAt: '2024-03-04T05:06:07.891Z' });
+  expect(await customer.getLink({ code: 'late@go.acme.example' })).toMatchObject({
+    createdAt: '2024-03-04T05:06:07.891Z',
+  });
 
   await customer.createLink({ body: { url: 'https://acme.example/second' } });
   await customer.resetClicks({ body: { code: 'sale@go.acme.example' } });
@@ -111,14 +129,22 @@ test('the guide serves a customer from onboarding to erasure', { timeout: 400_00
   expect([JSON.parse(String(links)), clicks]).toEqual([{ acme: 2, globex: 1 }, '2']);
 
   await shell(...blocksOf('Screen'));
-  await expect.poll(async () => [await acme('invoice'), await visit('go.globex.example', 'menu')], patience).toEqual(['404', '404']);
-  await expect(customer.createLink({ body: { url: 'https://login.bad.example/' } })).rejects.toMatchObject({ status: 422 });
-  expect(await shell(...blocksOf('Answer'))).toMatch(/404.*on the blocklist, as login\.bad\.example.*invoice@go\.acme\.example/s);
+  await expect
+    .poll(async () => [await acme('invoice'), await visit('go.globex.example', 'menu')], patience)
+    .toEqual(['404', '404']);
+  await expect(customer.createLink({ body: { url: 'https://login.bad.example/' } })).rejects.toMatchObject({
+    status: 422,
+  });
+  expect(await shell(...blocksOf('Answer'))).toMatch(
+    /404.*on the blocklist, as login\.bad\.example.*invoice@go\.acme\.example/s,
+  );
 
   await shell(...blocksOf('Erase'));
   await api.createLink({ body: { code: 'menu', url: 'https://example.com/' } });
   await expect.poll(async () => acme('menu'), patience).toBe('404');
   await expect(customer.searchLinks({})).rejects.toMatchObject({ status: 401 });
-  expect(await shell('shortlink export --status any', 'shortlink events --output ndjson')).not.toContain('https://acme.example');
+  expect(await shell('shortlink export --status any', 'shortlink events --output ndjson')).not.toContain(
+    'https://acme.example',
+  );
   expect(await visit('go.globex.example', 'sale')).toBe('302 https://globex.example/sale');
 });

@@ -163,7 +163,7 @@ export class ClientListeners {
         signed: access.signed,
         singleSignOn: access.singleSignOn,
         yourlsSignatures: access.yourlsSignatures,
-          ...siteOptions(config),
+        ...siteOptions(config),
         consoleSite: newConsoleSite(config, services),
         allowedHosts: config.auth.allowedHosts,
         strictHostCheck: config.auth.strictHostCheck,
@@ -349,12 +349,12 @@ function widenWindows(config: Config): () => void {
 
 function siteOptions(config: Config) {
   return {
-        goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
-        shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
-        nodeUrlBase: shortUrlBase('', config.redirect.address),
-        linksUrl: config.links.publicUrl,
-        apiUrl: config.api.publicUrl,
-        brand: config.redirect,
+    goLinkDomains: goLinkDomainSet(config.redirect.goLinkDomains),
+    shortUrlBase: shortUrlBase(config.links.publicUrl, config.redirect.address),
+    nodeUrlBase: shortUrlBase('', config.redirect.address),
+    linksUrl: config.links.publicUrl,
+    apiUrl: config.api.publicUrl,
+    brand: config.redirect,
   };
 }
 

@@ -14,6 +14,7 @@ import { discoveryOperations } from './discovery.ts';
 import { domainSiteOperations } from './domain-sites.ts';
 import { domainOperations } from './domains.ts';
 import { eventOperations } from './events.ts';
+import { explanationOperations } from './explanations.ts';
 import { importExportOperations } from './import-export.ts';
 import { deviceOperations, invitationOperations } from './invitations.ts';
 import { keyOperations } from './keys.ts';
@@ -38,6 +39,7 @@ import { webhookOperations } from './webhooks.ts';
 /** Every operation of the HTTP API, by operation ID. */
 export const operations = {
   ...linkOperations,
+  ...explanationOperations,
   ...linkHistoryOperations,
   ...linkControlOperations,
   ...banOperations,

@@ -41,6 +41,8 @@ function valuesOf({ links, people }: World, { path }: Operation, parameter: stri
       return [...links.byCode.keys()];
     case 'externalId':
       return [...new Set(links.all.flatMap(({ fields }) => fields.externalId ?? []))];
+    case 'url':
+      return path.endsWith(':explain') ? [...links.printed.keys()] : undefined;
     case 'domain':
       return links.domainNames;
     case 'creatorId':

@@ -42,6 +42,9 @@ const templates = {
     invite role=admin; personalKey; serviceKey application=yes; createWebhook as=ann-session; editAddress via=*
     changeRole; takeOverIntegration of=ann-service-key via=*; takeOverIntegration of=ann-webhook via=*
     singleSignOn; leaveGroup; singleSignOn; leaveGroup how=PUT; singleSignOn; leaveGroup how=DELETE`,
+  support: `
+    createLink; explainUrl via=*; explainUrl pasted=inBrackets via=*; interruptBan; explainUrl via=*; liftBan
+    limitVisits; explainUrl via=*; deleteLink; explainUrl via=*`,
   teams: `
     createLink; createLink path=sale; invite role=editor; joinTeam via=*; transferLink link=sale via=*; exportForTeam
     banPerson by=address via=*; liftBan via=*`,

@@ -26,6 +26,7 @@ import { filterOf, findAll, findLinks } from './find-links.ts';
 import { LinkRow } from './link-row.tsx';
 import { ListHeader, useSelection } from './selection.tsx';
 import { unusedSinceOf } from './unused-filter.ts';
+import { UrlExplanation } from './url-explanation.tsx';
 import { usePages } from './use-pages.tsx';
 
 const details = { includeClicks: true, includeLastClick: true, includeTotal: true };
@@ -67,6 +68,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
       {user.role === 'admin' && hasNoLinks && filter.creatorId === undefined && <SetupChecklist startsOpen />}
       {canEdit() && <AttentionCard />}
       {!(hasNoLinks && query.data?.complete) && <Filters user={user} domains={domains} />}
+      <UrlExplanation text={params.get('q') ?? ''} domains={domains} />
       <Loaded query={query} subject="links">
         {({ links, total, complete, truncated, truncatedAt, unusedCaveat, warnings, isFiltered, ...progress }) => (
           <div class="stack" aria-busy={query.isLoading}>

@@ -60,6 +60,7 @@ import {
 import { linkAlias } from './commands/links/link-alias.ts';
 import { linkCheck } from './commands/links/link-check.ts';
 import { linkBlock, linkTransfer, linkUnblock } from './commands/links/link-control.ts';
+import { linkExplain } from './commands/links/link-explain.ts';
 import { linkHistory, linkRestore, linkTrash } from './commands/links/link-history.ts';
 import { linkList } from './commands/links/link-list.ts';
 import { linkPurge } from './commands/links/link-purge.ts';
@@ -103,6 +104,7 @@ export const shortlink: Program = {
   commands: [
     linkCreate,
     linkGet,
+    linkExplain,
     linkUpdate,
     linkReplace,
     linkDelete,

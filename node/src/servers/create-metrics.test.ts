@@ -1,25 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { Metadata } from '@grpc/grpc-js';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { newLinksService } from '../services/links/links.ts';
 import { FakeShards, fakeDependencies } from '../services/testing/fake-shards.ts';
 import { noMetrics } from '../telemetry/sink.ts';
 import { countResponse } from './grpc/call-context.ts';
-import { Metadata } from '@grpc/grpc-js';
 import { startApi } from './testing/api-fixture.ts';
 
 const url = 'https://example.com/';
 
 function recorder() {
-  const add = vi.fn<typeof noMetrics.add>();
-  const take = (): string =>
-    add.mock.calls
-      .splice(0)
-      .flatMap(([name, , labels]) => (name === 'shortlink_node_link_creates_total' ? Object.values(labels ?? {}) : []))
-      .toSorted()
-      .join();
-  return { metrics: { ...noMetrics, add }, take };
+  const outcomes: unknown[] = [];
+  const add = (name: string, _value: number, ...[labels]: readonly unknown[]): void => {
+    if (name === 'shortlink_node_link_creates_total') outcomes.push(Reflect.get(Object(labels), 'outcome'));
+  };
+  return { metrics: { ...noMetrics, add }, take: (): string => outcomes.splice(0).map(String).toSorted().join() };
 }
 
 test('each requested link is counted once, also if it fails inside a successful batch', async () => {

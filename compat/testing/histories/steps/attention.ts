@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The steps that change the list of links that need attention.
+// The steps that find out what is wrong with a link, and change the list of links that need attention.
 import { checkPermission } from '../model/check-links.ts';
 import type { Steps, Turn } from '../turn.ts';
 
@@ -39,7 +39,32 @@ async function dismissMisprint(turn: Turn): Promise<void> {
   });
 }
 
+/** The explanation precedes the visit, which would get another response if the explanation had used a limited one. */
+async function explainUrl(turn: Turn): Promise<void> {
+  const { world, connection } = turn;
+  // The proxy of the histories also serves former public URLs with a path, which the cluster does not record.
+  const printed = [...world.links.printed].filter(
+    ([url]) => !url.includes('/go/') || url.startsWith(`${world.settings.publicUrl}/`),
+  );
+  const { name, link } = turn.item(
+    'url',
+    printed.map(([url, one]) => ({ name: url, link: one.link })),
+  );
+  const url = name + turn.option('pasted', { exactly: '', inBrackets: ').', asPreview: '+', withPath: '/more?a=b' });
+  turn.actAsAnyone('create');
+  const { body } = await turn.send({ explainUrl: { url }, 'shortlink link explain': [url] });
+  const caller = turn.intent.actor?.seen;
+  const mayRead = caller === undefined || caller.permissions.includes('readAll');
+  for (const { creatorId } of [body, body.target ?? body])
+    world.require(mayRead || creatorId === caller.creatorId, `${url} is explained to another owner`);
+  if (link.fields.rules !== undefined) return;
+  const visit = await connection.visit(new URL(url));
+  const isSame = visit.status === body.status && visit.body.location === body.location;
+  world.require(isSame, `${url} returns ${visit.status}, but is explained as ${JSON.stringify(body)}`);
+}
+
 export const attentionSteps = {
+  explainUrl: { weight: 2, since: 'unreleased', run: explainUrl },
   checkDestinations: { weight: 1, run: checkDestinations },
   reportDeadLink: { weight: 1, since: '0.9', run: reportDeadLink },
   dismiss: { weight: 1, since: '0.9', run: dismiss },

@@ -37,6 +37,7 @@ import type { Authenticator } from '../auth/authenticator.ts';
 import type { StoredCredentials } from '../auth/principal-resolver.ts';
 import type { SignedTokens } from '../auth/principals.ts';
 import { TokenRevoker } from '../auth/token-revoker.ts';
+import type { UrlExplainer } from '../redirect/explain/url-explainer.ts';
 import type { DesignOptions } from '../redirect/page-design.ts';
 import { requestHead } from '../shared/public-url.ts';
 import { requestTarget } from '../shared/request-target.ts';
@@ -103,6 +104,7 @@ export interface ApiServices extends StoredCredentials {
   readonly titles?: Titles | undefined;
   readonly domains: DomainService;
   readonly bans: BanService;
+  readonly explainer: UrlExplainer;
   readonly presets: Presets;
   readonly events: EventService;
   readonly failedSignIns: FailedSignIns;
@@ -183,6 +185,7 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...chunkHandlers(services.chunks),
     ...chunkJobHandlers(services.maintenance),
     ...backupHandlers(services.backups),
+    explainUrl: async ({ url }, { options }) => services.explainer.explain(url, options),
     getDestinationPolicy: async () => {
       const { allowed = [], blocked = [], banned = [] } = services.links.hostLists ?? {};
       return { allowed, blocked: [...blocked, ...banned], banned: banned.length === 0 ? undefined : banned };

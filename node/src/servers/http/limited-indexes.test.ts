@@ -50,7 +50,7 @@ const values: Readonly<Record<string, readonly (string | readonly string[])[]>> 
   code: ['a0'],
   codes: [['a0', 'z1']],
   domain: ['default'],
-  url: [urlOf(1)],
+  url: [urlOf(1), 'https://go.example.com/a0', 'https://go.example.com/a2'],
   destination: [urlOf(1)],
   status: [linkStatuses, ...linkStatuses],
   unusedSince: ['2030-03-12'],
@@ -222,5 +222,13 @@ test.each([
   expect(incomplete.has('searchLinks')).toBe(creatorId === undefined);
   const reads = ['searchLinks', 'listTags', 'getClicks', creatorId ? 'readSharedReport' : 'listCreators'];
   expect([...succeeded]).toEqual(expect.arrayContaining([...reads, ...unordered]));
+  // The loop compares only operations that use an index.
+  const explanation = {
+    id: 'explainUrl',
+    method: 'GET',
+    path: '/api/v1/links:explain',
+    query: { url: 'go.example.com/a2' },
+  };
+  expect(await answerOf(limited, explanation)).toMatchObject({ reason: 'deleted', code: 'a2', creatorId: 'ann' });
   expect([...whole.errors, ...limited.errors]).toEqual([]);
 });

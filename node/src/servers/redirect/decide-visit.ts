@@ -183,7 +183,7 @@ function ignoresCase({ request: { domain }, settings }: Visit): boolean {
 }
 
 /** Most paths are the exact code of a link, so that code is looked up alone first. */
-function matchOf(visit: Visit): Match | undefined {
+export function matchOf(visit: Visit): Match | undefined {
   const { path, domain } = visit.request;
   // If case is ignored, a template needs a miss for each spelling. Look them up together, to wait for only one read.
   if (!isCodePath(path) || (ignoresCase(visit) && path.includes('/'))) return search(visit, path);

@@ -35,20 +35,23 @@ export type OnVisit = (code: string, link: VisitedLink, socket: Socket, head: Re
 /** Called for each visitor who is turned away by a link, is shown its form, or requests an unknown code. */
 export type OnMiss = (code: string, reason: MissReason, socket: Socket, head: RequestHead) => void;
 
-export interface ResponderContext extends VisitSettings {
-  readonly batcher: CodeBatcher;
+export interface RenderContext extends VisitSettings {
   readonly responses: Responses;
   readonly count: (result: RedirectResult) => void;
   /** The status of links that only forward the query, and have no status of their own. */
   readonly queryStatus?: number | undefined;
   readonly onVisit?: OnVisit | undefined;
   readonly onMiss?: OnMiss | undefined;
+  readonly misses?: MissLimiter | undefined;
+}
+
+export interface ResponderContext extends RenderContext {
+  readonly batcher: CodeBatcher;
   /**
    * Evaluates link options such as passwords and visit limits. Without a gate, requests for links with options receive
    * a 503.
    */
   readonly gate?: Pick<LinkGate, 'decide'> | undefined;
-  readonly misses?: MissLimiter | undefined;
   readonly onError?: (error: unknown) => void;
 }
 
@@ -68,6 +71,13 @@ export interface Client {
   readonly send: (slot: Slot, response: string) => void;
 }
 
+/** A visit with everything that its response needs. */
+export interface RenderedVisit extends Visit {
+  readonly request: Slot;
+  readonly settings: RenderContext;
+  readonly client: { readonly socket: Socket; readonly context: RenderContext };
+}
+
 type OutcomeOf<Kind> = Extract<Outcome, { readonly kind: Kind }>;
 
 const unavailable = { kind: 'unavailable' } as const;
@@ -77,7 +87,7 @@ export function respond(client: Client, slot: Slot): void {
   new PendingVisit(client, slot).run();
 }
 
-class PendingVisit implements Visit {
+class PendingVisit implements RenderedVisit {
   readonly client: Client;
   readonly request: Slot;
   /** Most visits look up one code, and so need no map. A resolution is undefined until it arrives. */
@@ -155,7 +165,7 @@ class PendingVisit implements Visit {
   }
 }
 
-function render(visit: PendingVisit, outcome: Outcome): string {
+export function render(visit: RenderedVisit, outcome: Outcome): string {
   const { request: slot, settings } = visit;
   const { count, pages, responses } = settings;
   switch (outcome.kind) {
@@ -212,7 +222,7 @@ function render(visit: PendingVisit, outcome: Outcome): string {
 }
 
 /** Returns undefined, and counts nothing, if the URL is unsafe in a header. */
-function renderRedirect(visit: PendingVisit, { code, link }: OutcomeOf<'redirect'>): string | undefined {
+function renderRedirect(visit: RenderedVisit, { code, link }: OutcomeOf<'redirect'>): string | undefined {
   const { request: slot, client } = visit;
   const { count, onVisit, responses } = client.context;
   const response =
@@ -226,7 +236,7 @@ function renderRedirect(visit: PendingVisit, { code, link }: OutcomeOf<'redirect
 }
 
 /** Like `renderRedirect`, for a link with options. */
-function renderAdmitted(visit: PendingVisit, { code, link, url, visited }: OutcomeOf<'admitted'>): string | undefined {
+function renderAdmitted(visit: RenderedVisit, { code, link, url, visited }: OutcomeOf<'admitted'>): string | undefined {
   const { request: slot, client } = visit;
   const { count, onVisit, queryStatus, responses } = client.context;
   const { ageMs, options } = link;
@@ -241,7 +251,7 @@ function renderAdmitted(visit: PendingVisit, { code, link, url, visited }: Outco
   return response;
 }
 
-function renderGone({ request: slot, client }: PendingVisit, { code, reason, expiredUrl }: OutcomeOf<'gone'>): string {
+function renderGone({ request: slot, client }: RenderedVisit, { code, reason, expiredUrl }: OutcomeOf<'gone'>): string {
   const { count, onMiss, onVisit, pages, responses } = client.context;
   count('gone');
   const redirect = expiredUrl && responses.temporaryRedirect(expiredUrl, slot);
@@ -251,7 +261,7 @@ function renderGone({ request: slot, client }: PendingVisit, { code, reason, exp
   return redirect ?? responses.page(410, pages.add(reason, slot));
 }
 
-function renderNotFound({ request: slot, client }: PendingVisit, { page, url, miss }: OutcomeOf<'notFound'>): string {
+function renderNotFound({ request: slot, client }: RenderedVisit, { page, url, miss }: OutcomeOf<'notFound'>): string {
   const { count, misses, onMiss, pages, responses } = client.context;
   if (miss !== undefined) onMiss?.(miss.code, miss.reason, client.socket, slot.head);
   misses?.countMiss(slot.path, client.socket, slot.head);

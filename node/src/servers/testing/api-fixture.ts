@@ -69,6 +69,7 @@ import { identityOf } from '../auth/tokens-file.ts';
 import type { ApiServerOptions } from '../http/api-server.ts';
 import { ApiServer } from '../http/api-server.ts';
 import { isScimPath } from '../http/serve-scim.ts';
+import { UrlExplainer } from '../redirect/explain/url-explainer.ts';
 import { checkResponse } from './check-response.ts';
 import { FakeMaintenance } from './fake-maintenance.ts';
 
@@ -174,6 +175,11 @@ function fixedPolicyOver({ shards, blocklist }: ServiceDependencies): LinkPolicy
   return { ...fixedPolicy, destinations };
 }
 
+function explainerOver(dependencies: ServiceDependencies, { publicUrl = '' }: NodeSettings): UrlExplainer {
+  const redirect = { status: 302, statusWithQuery: false, goLinkDomains: [] } as const;
+  return new UrlExplainer(dependencies, { links: { publicUrl, ownHosts: [] }, redirect });
+}
+
 export function servicesOver(
   dependencies: ServiceDependencies,
   jobs?: ChunkMaintenance,
@@ -207,6 +213,7 @@ export function servicesOver(
     ...stored,
     managedKeys: new ManagedKeys(dependencies, stored.apiKeys),
     presets: new Presets(dependencies),
+    explainer: explainerOver(dependencies, settings),
     scimGroups: new ScimGroups(dependencies, { ...stored, scimUsers }),
     owners: new Owners({ ...dependencies, ...stored, ...clicks, links }),
     invitations: new Invitations(dependencies, { ...stored, ...clicks }),

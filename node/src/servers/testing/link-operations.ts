@@ -145,6 +145,7 @@ const { change } = ChangeService.method;
 export const linkOperations: readonly LinkOperation[] = [
   http('getLink', 'read', async (api, { code }) => api.getLink({ code })),
   http('findLink', 'read', async (api, { code, creatorId }) => api.findLink({ externalId: code, creatorId })),
+  http('explainUrl', 'read', async (api, { code }) => api.explainUrl({ url: `go.example.com/${code}` })),
   { name: 'getQrCode', needs: 'read', run: getQrCode },
   http('createLink', 'create', async (api, { creatorId }) => api.createLink({ body: { url, creatorId, reuse: true } })),
   http('listLinks', 'read', async (api, { creatorId }) => api.listLinks({ creatorId, limit: 1000 })),

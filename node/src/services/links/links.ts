@@ -14,6 +14,7 @@ import type { LinkVersion } from '../../core/links/rows/link-history.ts';
 import type { Link } from '../../core/links/rows/link.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
 import type { CallOptions } from '../../ports/shards.ts';
+import type { MetricsSink } from '../../telemetry/sink.ts';
 import { areAliasesRecorded } from '../records/scan-progress.ts';
 import type { MutationOptions, QueryOptions, ServiceDependencies, WriteOptions } from '../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../shared/find-shard.ts';
@@ -53,6 +54,7 @@ import { usedVisits } from './visit/visit-limits.ts';
 import { blockLink, deleteKeepingBlock } from './write/block-link.ts';
 import { deleteCommand, updateCommand } from './write/change-links.ts';
 import type { LinkChanges } from './write/change-links.ts';
+import { countingRows } from './write/count-creates.ts';
 import { batchCreates, newCreateMany } from './write/create-many.ts';
 import type { CreateMany } from './write/create-many.ts';
 import type { CreateOutcome, CreateRequest } from './write/create-request.ts';
@@ -63,8 +65,6 @@ import { drawRoutingHint } from './write/routing-hint.ts';
 import { transferLink } from './write/transfer-link.ts';
 import type { TransferOptions } from './write/transfer-link.ts';
 import { checkDeletion, checkUpdates } from './write/write-rules.ts';
-import { countingRows } from './write/count-creates.ts';
-import type { MetricsSink } from '../../telemetry/sink.ts';
 
 interface FoundLink {
   readonly link: Link;
@@ -142,14 +142,7 @@ export function newLinksService(
     create: (link, { deadlineMs, idempotencyKey, near, actor }) =>
       createOne({ link, idempotencyKey, near, actor }, deadlineMs),
     createBatch: async (links, { deadlineMs, idempotencyKey, near, actor }) => {
-      if (links.length === 0 || links.length > limits.batchMaxLinks) {
-        const message = `a batch must have 1 to ${limits.batchMaxLinks} links, got ${links.length}`;
-        throw new ServiceError('invalid', message, { field: 'links' });
-      }
-      if (links.filter(({ password }) => typeof password === 'string').length > limits.batchMaxPasswords) {
-        const message = `a batch can have at most ${limits.batchMaxPasswords} links with a password`;
-        throw new ServiceError('invalid', message, { field: 'links' });
-      }
+      checkBatch(links);
       // These two checks throw for the whole batch, instead of failing each row.
       currentMap(shards);
       if (idempotencyKey !== undefined) clientKey(idempotencyKey);
@@ -195,6 +188,18 @@ export function newLinksService(
     keptUntilMs: (latest) => keptUntilMs(policy, latest),
     expiredKeepMs: () => policy.keepExpiredMs,
   };
+}
+
+/** @throws ServiceError invalid */
+function checkBatch(links: readonly NewLink[]): void {
+  if (links.length === 0 || links.length > limits.batchMaxLinks) {
+    const message = `a batch must have 1 to ${limits.batchMaxLinks} links, got ${links.length}`;
+    throw new ServiceError('invalid', message, { field: 'links' });
+  }
+  if (links.filter(({ password }) => typeof password === 'string').length > limits.batchMaxPasswords) {
+    const message = `a batch can have at most ${limits.batchMaxPasswords} links with a password`;
+    throw new ServiceError('invalid', message, { field: 'links' });
+  }
 }
 
 async function updateLink(

@@ -19,6 +19,7 @@ import { remoteSearch } from '../../engine/client/remote-search.ts';
 import type { BackupRecord, Backups } from '../../ports/backups.ts';
 import type { SearchEndpoint } from '../../ports/search-index.ts';
 import type { Shards } from '../../ports/shards.ts';
+import { UrlExplainer } from '../../servers/redirect/explain/url-explainer.ts';
 import { EventService } from '../../services/admin/audit-log/events.ts';
 import { FailedSignIns } from '../../services/admin/audit-log/failed-sign-ins.ts';
 import { newBackupRecord } from '../../services/admin/cluster/backup-record.ts';
@@ -110,6 +111,7 @@ export interface Services extends WebhookServices, Pick<ServiceDependencies, 'de
   readonly domains: DomainService;
   readonly managedKeys: ManagedKeys;
   readonly bans: BanService;
+  readonly explainer: UrlExplainer;
   readonly events: EventService;
   readonly failedSignIns: FailedSignIns;
   readonly importExport: ImportExportService;
@@ -227,7 +229,11 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const counts = newCountBuffer({ ...timedDependencies, ...config.counters, metrics });
   const seriesReader = new SeriesReader(dependencies, counts);
   const search = searchService(config, { ...dependencies, policy }, indexes);
-  const links = newLinksService({ ...dependencies, search, metrics, clickDelay: clickDelay(config) }, policy, atIterationEnd);
+  const links = newLinksService(
+    { ...dependencies, search, metrics, clickDelay: clickDelay(config) },
+    policy,
+    atIterationEnd,
+  );
   const maintenance = ports.maintenance && connectMaintenance(ports.maintenance);
   const clicks = clickServices(
     { ...dependencies, links, search, reader: ports.clicks ?? newClickReader(dependencies) },
@@ -298,6 +304,7 @@ function accessServices(
     presets: new Presets(dependencies),
     domains: new DomainService({ ...dependencies, search }, policy.destinations, config.links.publicUrl),
     bans: newBanService({ ...dependencies, search, policy }),
+    explainer: new UrlExplainer(dependencies, config),
   };
   const managedKeys = new ManagedKeys(dependencies, stores.apiKeys);
   const invitations = new Invitations(dependencies, { ...stores, sharedReports });

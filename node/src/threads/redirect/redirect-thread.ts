@@ -12,8 +12,6 @@ import { systemTimers } from '../../adapters/system/system-timers.ts';
 import { FileGeolocator } from '../../adapters/visitors/file-geolocator.ts';
 import { TrustedProxies } from '../../adapters/visitors/trusted-proxies.ts';
 import type { Config } from '../../config/options.ts';
-import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
-import { retiredHostsOf } from '../../core/cluster/retired-hosts.ts';
 import { RemoteColdTier } from '../../engine/client/remote-cold-tier.ts';
 import { RemoteEngine } from '../../engine/client/remote-engine.ts';
 import { ShardsClient } from '../../engine/client/shards-client.ts';
@@ -34,7 +32,7 @@ import { SharedReadiness } from '../../servers/shared/ready-route.ts';
 import { RemovalWatch } from '../../servers/shared/removal-watch.ts';
 import { countsClicks } from '../../services/analytics/clicks/click-policy.ts';
 import { VisitorClassifier } from '../../services/analytics/visitors/visitors.ts';
-import { servedDomains } from '../../services/links/bans/domain-destinations.ts';
+import { servedMap } from '../../services/links/bans/domain-destinations.ts';
 import { parseTexts } from '../../services/links/domains/site/page-texts.ts';
 import { goLinkDomainSet } from '../../services/links/fields/link-domains.ts';
 import { LinkGate } from '../../services/links/visit/link-gate.ts';
@@ -186,9 +184,7 @@ root.run(async () => {
   let isCounting = false;
   engine.onMap((map) => (isCounting = countsClicks(config.clicks.enabled, map)));
   const domains = new DomainTable(configuredHosts(config.links));
-  const updateDomains = (map: ClusterMap): void =>
-    domains.update({ ...map, domains: servedDomains(map, blocklist), retiredHosts: retiredHostsOf(map) });
-  engine.onMap(updateDomains);
+  engine.onMap((map) => domains.update(servedMap(map, blocklist)));
   const onDropped = reportDrops('redirect', root);
   const memory = newRequestMemory(config, metrics, onDropped);
   const server = new RedirectServer({
@@ -236,6 +232,6 @@ root.run(async () => {
       return void server.drain(config.shutdown.lameDuckMs).then(() => root.report({ type: 'drained' }));
     defined(blocklist, 'the blocklist').table = command.table;
     const map = shards.map();
-    if (map !== undefined) updateDomains(map);
+    if (map !== undefined) domains.update(servedMap(map, blocklist));
   };
 });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { connect } from '@shortlink/client';
+import type { Api } from '@shortlink/client';
 import { expect, onTestFinished, test } from 'vitest';
 import { tableOf } from '../../../services/links/blocklist/testing/blocklists.ts';
 import { adminToken, startApi } from '../../testing/api-fixture.ts';
@@ -13,6 +14,11 @@ async function start() {
   onTestFinished(async () => server.close());
   const list = (text: string): void => void (blocklist.table = tableOf(text));
   return { api: connect({ nodes: [origin], token: adminToken }).api, list };
+}
+
+async function exported(api: Api.Methods, cursor?: string): Promise<readonly Api.ExportedLink[]> {
+  const { links, nextCursor } = await api.exportLinks({ cursor });
+  return nextCursor === undefined ? links : [...links, ...(await exported(api, nextCursor))];
 }
 
 test('no write gives a link or a domain a listed destination', async () => {
@@ -43,7 +49,7 @@ test('a listed link is shown as stopped, can be corrected, and keeps no trace of
   list('bad.example');
   expect(await api.getLink({ code: 'phish' })).toEqual({ ...created, banned: true });
   expect(await api.getLink({ code: 'alias' })).toMatchObject({ targetStatus: 'blocked' });
-  expect((await api.exportLinks({})).links).toContainEqual(expect.objectContaining({ code: 'phish', blocked: true }));
+  expect(await exported(api)).toContainEqual(expect.objectContaining({ code: 'phish', blocked: true }));
   expect(await api.updateLink({ code: 'typo', body: { url: good } })).not.toHaveProperty('banned');
   list('other.example');
   expect(await api.getLink({ code: 'phish' })).toEqual(created);

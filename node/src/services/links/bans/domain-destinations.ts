@@ -2,6 +2,7 @@
 // Applies host bans and the blocklist to the destinations and contacts of domains. These cannot be blocked like a link, so
 // they are ignored for as long as they match. The settings are kept, and apply again afterwards.
 import type { ClusterMap, Domain } from '../../../core/cluster/cluster-map.ts';
+import { retiredHostsOf } from '../../../core/cluster/retired-hosts.ts';
 import type { Blocklist } from '../blocklist/blocklist.ts';
 import { hostMatcher } from '../fields/host-lists.ts';
 import { bannedValues } from '../write/restrictions.ts';
@@ -24,4 +25,9 @@ export function servedDomains(
     ...withoutDestinations(domain, isBanned),
     site: isBanned(site?.contactUrl) ? { ...site, contactUrl: undefined } : site,
   }));
+}
+
+/** Returns the map by which the hosts of visitors are looked up. */
+export function servedMap(map: ClusterMap, blocklist: Blocklist | undefined): ClusterMap {
+  return { ...map, domains: servedDomains(map, blocklist), retiredHosts: retiredHostsOf(map) };
 }

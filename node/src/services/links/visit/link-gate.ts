@@ -29,6 +29,8 @@ export interface GateRequest {
   readonly remainder?: string | undefined;
   /** Set if the visitor submitted a form. A missing field is empty. */
   readonly form: { readonly password: string; readonly id: string } | undefined;
+  /** If true, no visit is used, and no rule is drawn that applies to only a part of the visitors. */
+  readonly isDryRun?: boolean;
 }
 
 export type FormOutcome =
@@ -73,6 +75,7 @@ const linkRate = { perSecond: 100 / 60, burst: 100 };
 const limiterMaxKeys = 20_000;
 /** The maximum number of visits that wait for a shard or for scrypt. */
 const maxPending = 2000;
+const highestDraw: Draw = () => 99;
 const unavailable: GateOutcome = { kind: 'unavailable' };
 
 export class LinkGate {
@@ -101,7 +104,7 @@ export class LinkGate {
     // The operator uses the latest possible start time for a link that it is about to disable.
     if (link.isEarly)
       return { kind: link.options.validFromMs === optionAttributes.validFromMs.max ? 'notFound' : 'scheduled' };
-    if (!acceptsForm(link)) return redirectOf(link, request, this.#dependencies.visitors, this.#draw);
+    if (!acceptsForm(link)) return redirectOf(link, request, this.#dependencies.visitors, this.#drawFor(request));
     if (this.#pending >= maxPending) return unavailable;
     this.#pending++;
     return this.#admit(link, request)
@@ -133,9 +136,10 @@ export class LinkGate {
       if (rejection !== undefined) return this.#withId(rejection, link);
     }
     if (form === undefined && confirmVisit === true) return this.#withId({ kind: 'confirm' }, link);
-    if (maxVisits === undefined) return redirectOf(link, request, visitors, this.#draw);
+    if (maxVisits === undefined) return redirectOf(link, request, visitors, this.#drawFor(request));
     if (form === undefined && visitors.classify(head, peerAddress).kind !== 'person')
       return this.#withId({ kind: 'confirm' }, link);
+    if (request.isDryRun === true) return redirectOf(link, request, visitors, highestDraw);
     const { dedup, isRepeat } = submission ?? (await this.#forms.submit(limited, formId, { deadlineMs }));
     const result = await takeVisit(this.#dependencies, limited, { deadlineMs }, dedup);
     // The submissions of one form share a random key. A repeat therefore reaches the destination that was counted.
@@ -145,6 +149,10 @@ export class LinkGate {
     if (result === 'deleted') return { kind: 'gone' };
     // The shard reports a reached limit as an expiry.
     return { kind: 'gone', reason: (link.expiresAtMs ?? Infinity) <= clock.nowMs() ? 'expired' : 'usedUp', expiredUrl };
+  }
+
+  #drawFor({ isDryRun }: GateRequest): Draw {
+    return isDryRun === true ? highestDraw : this.#draw;
   }
 
   /** Gives the form of a link with a visit limit its ID. */
