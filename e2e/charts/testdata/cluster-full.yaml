@@ -226,6 +226,13 @@ spec:
       - "*.example.com"
     blockedDestinations:
       - uploads.example.com
+    blocklist:
+      file: hosts.txt
+      volume:
+        persistentVolumeClaim:
+          claimName: feeds
+    blocklistExemptions:
+      - files.example.com
     codeLength: 7
     expiryInterval: 1m
     fetchTitles: true
