@@ -3,13 +3,14 @@
 // redirects of the links that match it (`banned-links.ts`). A scan then blocks those links one by one, which records
 // their status and their events (`block-matching.ts`).
 import { ServiceError } from '@shortlink/common/errors.ts';
+import { canonicalPattern } from '@shortlink/common/links/host-patterns.ts';
 import { levelOf, stoppingBanLevel } from '../../../core/cluster/cluster-map.ts';
 import type { Ban } from '../../../core/cluster/cluster-map.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { changeMap, readMap } from '../../shared/call-admin.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
-import { canonicalPattern, hostMatcher } from '../fields/host-lists.ts';
+import { hostMatcher } from '../fields/host-lists.ts';
 import { normalizeHost } from '../fields/link-codes.ts';
 import { checkCreatorId } from '../fields/link-fields.ts';
 import type { CreateContext } from '../write/new-links.ts';

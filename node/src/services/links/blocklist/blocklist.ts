@@ -2,7 +2,7 @@
 // The hosts of `links.blocklistFile`. The main thread reads the file (`parse-blocklist.ts`), and sends each valid version
 // to the redirect threads. The list is not stored in the cluster: writes and redirects consult it together with the
 // bans, so a link works again as soon as its entry is gone. Read `../fields/banned-links.ts` next.
-import { canonicalPattern, matchesPattern } from '../fields/host-lists.ts';
+import { canonicalPattern, matchesPattern } from '@shortlink/common/links/host-patterns.ts';
 import { findEntry } from './host-table.ts';
 import type { HostTable } from './host-table.ts';
 

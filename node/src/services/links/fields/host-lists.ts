@@ -2,6 +2,7 @@
 // Matches the host of a URL against `links.allowedDestinations` and `links.blockedDestinations`. Patterns and hosts are
 // compared in canonical form, so that no other spelling of a host escapes a list.
 import { hostNameOf } from '@shortlink/common/links/host-names.ts';
+import { canonicalPattern, matchesPattern } from '@shortlink/common/links/host-patterns.ts';
 
 interface HostPatterns {
   /** If not empty, a host must match one of these. */
@@ -52,17 +53,6 @@ export class HostLists implements HostPatterns {
     if (this.#allowed.size === 0 || matchesPattern(this.#allowed, host)) return undefined;
     return `${host}, which is not in links.allowedDestinations`;
   }
-}
-
-/** The patterns and the host must be in canonical form. */
-export function matchesPattern(patterns: ReadonlySet<string>, host: string): boolean {
-  for (let dot = host.indexOf('.'); dot !== -1; dot = host.indexOf('.', dot + 1))
-    if (patterns.has(`*${host.slice(dot)}`)) return true;
-  return patterns.has(host);
-}
-
-export function canonicalPattern(pattern: string): string {
-  return pattern.startsWith('*.') ? `*.${hostNameOf(pattern.slice(2))}` : hostNameOf(pattern);
 }
 
 /** Returns a function that tests whether a URL is on one of these hosts or patterns, or on the blocklist. */
