@@ -54,6 +54,7 @@ test('a save keeps its edits while the network is cut, and is applied once', asy
 
 test('the console keeps its session and its form while its node dies and returns', async () => {
   const page = await open('/?q=survivor');
+  await expectText(page, 'No matching links');
   await field(page, 'Long URL').fill(url);
   await field(page, 'Custom code').fill('survivor');
   await site.cluster.node(0).kill();
