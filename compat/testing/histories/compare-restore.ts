@@ -20,7 +20,7 @@ export const documentedDifferences = [
     page: 'docs/operations/restore.md',
     words: 'are paused',
     pattern:
-      /^(?:listWebhooks|getWebhook|getUserIntegrations)\(.*\) (?:webhooks\[\]\.)?(?:status|pauseReason): .*"(?:paused|restored)"/,
+      /^(?:listWebhooks|getWebhook|getUserIntegrations)\(.*\) (?:webhooks\[\]\.)?(?:status|pauseReason|warning): .*"(?:paused"|restored"|it is paused, because the cluster was restored)/,
   },
   {
     page: 'docs/reference/access-rules.md',
