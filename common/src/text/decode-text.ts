@@ -7,12 +7,17 @@ export function decodeText(bytes: Uint8Array): string {
   return legacyHookDecode(bytes);
 }
 
+interface PieceDecoder {
+  decode(bytes?: Uint8Array, options?: { readonly stream: boolean }): string;
+}
+
 /** Like `decodeText`, for bytes that arrive in pieces. The first piece must contain any byte order mark. */
 export async function* decodePieces(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let decoder: PieceDecoder | undefined;
   for await (const bytes of pieces) {
-    decoder ??= new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8');
-    yield decoder.decode(bytes, { stream: true });
+    const current: PieceDecoder = decoder ?? new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8');
+    decoder = current;
+    yield current.decode(bytes, { stream: true });
   }
   if (decoder !== undefined) yield decoder.decode();
 }
