@@ -164,12 +164,12 @@ async function scan(given: OwnerQuery & WithScans, tally: Tally): Promise<OwnerS
   return state;
 }
 
-/** Adds the next matches to the scan. If some cannot be read, leaves it unchanged. @throws ServiceError */
+/** Adds the next matches to the scan. If some cannot be read, adds none. @throws ServiceError */
 async function readPage(given: OwnerQuery, state: OwnerScan): Promise<boolean> {
   const { source, options } = given;
   const query = { ...given, request: { ...given.request, after: undefined, byRelevance: false } };
-  const position = state.position ?? (await firstPosition(query, true)).position;
-  const { matches, next, complete } = await readOwnerPage(query, position, limits.listMaxLinks);
+  state.position ??= (await firstPosition(query, true)).position;
+  const { matches, next, complete } = await readOwnerPage(query, state.position, limits.listMaxLinks);
   if (!complete) return false;
   const codes = matches.flatMap(({ hit, link }) => (link === undefined ? [hit.code] : []));
   const removed = await retryMoved(async () => readLinks(source, codes, options));
