@@ -15,8 +15,10 @@ import type { Backoff, HeldLane, Progress, Skipped } from './webhook-records.ts'
 const firstRetryMs = 1000;
 export const maxRetryMs = 5 * 60_000;
 const maxRetryAfterMs = 3_600_000;
-/** The codes of the held lanes must fit in the progress record, beside the IDs of a page. */
-const heldCodesMaxBytes = 8000;
+/** The part of the progress record that the cursor and the held lanes share. The rest is for the IDs of a page. */
+const positionsMaxBytes = 40_000;
+/** The size of a held lane in that record, without its name. */
+const heldLaneBytes = 300;
 
 export class DeliveryQueue {
   #cursor: string;
@@ -96,7 +98,14 @@ export class DeliveryQueue {
     const [first] = messages;
     if (first === undefined) return this.#update({ ...held, after: reached });
     this.#lanes.set(held.lane, messages);
-    this.#held.set(held.lane, { ...held, timeMs: first.timeMs });
+    // If a purge has deleted the event that failed, its rejections must not count against the next one.
+    const backoff = first.timeMs === held.timeMs ? held.backoff : undefined;
+    this.#held.set(held.lane, { ...held, timeMs: first.timeMs, backoff });
+  }
+
+  /** Forgets the messages of the held lanes, so that a slow receiver gets no URL that was purged meanwhile. */
+  dropHeldMessages(): void {
+    for (const lane of this.#held.keys()) this.#lanes.delete(lane);
   }
 
   /** Forgets the messages that have been read, so that they are read again before they are sent. */
@@ -110,9 +119,8 @@ export class DeliveryQueue {
     const lanes = this.#pageLanes();
     if (this.#page?.more !== true || !lanes.every((lane) => this.#sending.has(lane)) || !this.#hasRoom(lanes)) return;
     for (const lane of lanes) {
-      const messages = defined(this.#lanes.get(lane), 'the messages of a lane');
-      this.#hold(messages);
-      this.#lanes.set(lane, messages.slice(0, 1));
+      this.#hold(defined(this.#lanes.get(lane), 'the messages of a lane'));
+      this.#lanes.delete(lane);
     }
   }
 
@@ -190,7 +198,8 @@ export class DeliveryQueue {
 
   #hasRoom(lanes: readonly string[]): boolean {
     const all = [...this.#held.keys(), ...lanes];
-    return this.#canHold() && all.length <= webhookLimits.heldLinks && utf8(all.join('')).length <= heldCodesMaxBytes;
+    const bytes = this.#cursor.length + all.length * heldLaneBytes + utf8(all.join('')).length;
+    return this.#canHold() && all.length <= webhookLimits.heldLinks && bytes <= positionsMaxBytes;
   }
 
   /** Leaves consecutive messages of the page to their held lane. */

@@ -2,6 +2,7 @@
 import { webhookLimits } from '@shortlink/common/admin/webhooks.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { beforeEach, expect, test } from 'vitest';
+import { person, recordVisits } from '../../analytics/clicks/testing/click-cluster.ts';
 import { dayMs, options, startFixture, summary } from './testing/delivery-fixture.ts';
 import type { DeliveryFixture } from './testing/delivery-fixture.ts';
 import { startDeliverer } from './testing/start-deliverer.ts';
@@ -98,6 +99,44 @@ test('an event is skipped after a day of rejections, which the receiver, the sta
   expect(reasons()).toEqual([]);
 });
 
+test('a skipped event is reported although the next event of its link lags', async () => {
+  failLink('a', 404);
+  await hook.change('a', 'a');
+  await retryFor(dayMs + 12 * retryMs);
+  expect(reasons()).toEqual(['WebhookLagging', 'WebhookEventSkipped']);
+  expect((await status()).warning).toMatch(/15 minutes behind.*it skipped event/);
+});
+
+test('an event does not inherit the rejections of a click that a purge has deleted', async () => {
+  await hook.change('a');
+  await hook.webhooks.update(hook.id, { types: ['link.clicked', 'link.purged'] }, options);
+  failLink('a', 404);
+  const link = { code: 'a', createRevision: 1, creatorId: 'ann', reportClicks: true };
+  const visits = [{ link, visitor: person, atMs: hook.shards.nowMs }];
+  await recordVisits({ ...hook.tools, eventsKeepMs: hook.shards.eventsKeepMs }, visits);
+  await retryFor(dayMs);
+  hook.shards.nowMs++;
+  await hook.links.purge('a', options);
+  await node.poll();
+  await retryFor(12 * retryMs);
+  expect([hook.requests[0]?.type, hook.requests.at(-1)?.type]).toEqual(['link.clicked', 'link.purged']);
+  expect((await status()).skipped).toBeUndefined();
+});
+
+test('a purge reaches the events that wait in a held lane', async () => {
+  failLink('a', 503);
+  await hook.change('a', 'a', 'a');
+  await node.poll();
+  const pending = Promise.withResolvers<number>();
+  hook.respond = async (request) => (summary(request) === 'a/2' ? pending.promise : 204);
+  await node.poll(1000);
+  await hook.links.purge('a', options);
+  await node.poll(1000);
+  pending.resolve(204);
+  await node.poll();
+  expect(accepted()).toEqual(['a/1', 'a/2', 'link.updated']);
+});
+
 test('a receiver that also rejects the notice has its event skipped while it accepts others', async () => {
   hook.respond = ({ data }) => (data.subject === 'b' ? 204 : 404);
   await hook.change('a');
@@ -134,7 +173,7 @@ test('a receiver that rejects everything for more than a day loses nothing (WH-I
 
 test.each([
   ['short', 'a', webhookLimits.heldLinks],
-  ['the longest', 'a'.repeat(limits.codeMaxBytes - 3), 31],
+  ['the longest', 'a'.repeat(limits.codeMaxBytes - 3), 72],
 ])(
   'in an outage, a bounded number of links with %s codes is retried, and delivery resumes by itself',
   async (_, prefix, count) => {

@@ -37,7 +37,7 @@ export class WebhookDeliverer {
   }
 
   get problems(): readonly HealthProblem[] {
-    return [...this.#deliveries].flatMap(([id, { warning }]) => (warning ? healthProblemOf(id, warning) : []));
+    return [...this.#deliveries].flatMap(([id, { warnings }]) => warnings.map((one) => healthProblemOf(id, one)));
   }
 
   /** Reads the webhooks now instead of at the next poll. */

@@ -20,7 +20,7 @@ import type { Page } from './webhook-backlog.ts';
 import { notice, sendMessage, testNotice } from './webhook-messages.ts';
 import type { Message, WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, isRejection, isSuccess, webhookLevel } from './webhook-records.ts';
-import { warningOf } from './webhook-warnings.ts';
+import { warningsOf } from './webhook-warnings.ts';
 import type { Warning } from './webhook-warnings.ts';
 
 export interface DeliveryTools extends WebhookTools {
@@ -65,14 +65,15 @@ export class WebhookDelivery {
     this.#webhook = webhook;
   }
 
-  get warning(): Warning | undefined {
+  get warnings(): readonly Warning[] {
     const state = { pauseReason: this.#records.pauseReason(this.#webhook), lagMs: this.#lagMs };
-    return warningOf(this.#webhook, { ...state, progress: this.#loaded?.queue.progress }, this.#tools.clock.nowMs());
+    return warningsOf(this.#webhook, { ...state, progress: this.#loaded?.queue.progress }, this.#tools.clock.nowMs());
   }
 
   /** Adopts the current settings, and looks for new events. */
   poll(webhook: Webhook): void {
     if (webhook.version !== this.#webhook.version) this.#loaded?.queue.dropMessages();
+    else this.#loaded?.queue.dropHeldMessages();
     this.#webhook = webhook;
     if (webhook.paused === 'manual') this.#removeLag();
     void this.#run();

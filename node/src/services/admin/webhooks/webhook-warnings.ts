@@ -6,7 +6,7 @@ import { pauseReasons } from '@shortlink/common/admin/webhooks.ts';
 import type { PauseReason } from '@shortlink/common/admin/webhooks.ts';
 import type { Webhook } from '../../../core/access/stored-webhook.ts';
 import { retryAtMsOf } from './webhook-records.ts';
-import type { Progress } from './webhook-records.ts';
+import type { Progress, Skipped } from './webhook-records.ts';
 
 export interface Warning {
   readonly reason: HealthReason;
@@ -24,22 +24,26 @@ interface DeliveryState {
 const lagMaxMs = 15 * 60_000;
 const skipShownMs = 24 * 3_600_000;
 
-export function warningOf(webhook: Webhook, state: DeliveryState, nowMs: number): Warning | undefined {
-  const { pauseReason, lagMs = 0, progress } = state;
-  if (pauseReason === 'manual') return undefined;
+/** A skipped event is reported beside the lag, because the next event of its link is usually rejected too. */
+export function warningsOf(webhook: Webhook, state: DeliveryState, nowMs: number): readonly Warning[] {
+  if (state.pauseReason === 'manual') return [];
+  return [delayWarning(webhook, state), skipWarning(state.progress?.skipped, nowMs)].filter((one) => one !== undefined);
+}
+
+function delayWarning(webhook: Webhook, { pauseReason, lagMs = 0, progress }: DeliveryState): Warning | undefined {
   if (pauseReason !== undefined) {
     const text = `it is paused, because ${pauseReasons[pauseReason]}; resume it, or delete it if it is no longer needed`;
     return { reason: 'WebhookPaused', text };
   }
-  if (progress === undefined) return undefined;
-  if (lagMs > lagMaxMs) {
-    const cause =
-      retryAtMsOf(webhook, progress) === undefined
-        ? 'events occur faster than the receiver responds; make it respond sooner, or select fewer event types'
-        : 'deliveries fail; correct the cause at the receiver, and delivery continues by itself';
-    return { reason: 'WebhookLagging', text: `it is more than 15 minutes behind, because ${cause}` };
-  }
-  const { skipped } = progress;
+  if (progress === undefined || lagMs <= lagMaxMs) return undefined;
+  const cause =
+    retryAtMsOf(webhook, progress) === undefined
+      ? 'events occur faster than the receiver responds; make it respond sooner, or select fewer event types'
+      : 'deliveries fail; correct the cause at the receiver, and delivery continues by itself';
+  return { reason: 'WebhookLagging', text: `it is more than 15 minutes behind, because ${cause}` };
+}
+
+function skipWarning(skipped: Skipped | undefined, nowMs: number): Warning | undefined {
   if (skipped === undefined || Math.abs(nowMs - skipped.timeMs) >= skipShownMs) return undefined;
   const text = `it skipped event ${skipped.eventId}, which the receiver rejected for a day; if the receiver needs it, read it from the audit log`;
   return { reason: 'WebhookEventSkipped', text };

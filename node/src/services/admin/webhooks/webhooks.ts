@@ -19,7 +19,7 @@ import { attemptTimeoutMs, secretOf, sendMessage, testNotice } from './webhook-m
 import type { WebhookTools } from './webhook-messages.ts';
 import { WebhookRecords, backoffOf, isSuccess, overlapOf, retryAtMsOf } from './webhook-records.ts';
 import type { Skipped } from './webhook-records.ts';
-import { warningOf } from './webhook-warnings.ts';
+import { warningsOf } from './webhook-warnings.ts';
 
 interface NewWebhook {
   readonly url: string;
@@ -248,6 +248,7 @@ export class Webhooks {
     const overlapUntilMs = overlapOf(webhook, nowMs)?.untilMs;
     const pauseReason = this.#records.pauseReason(webhook);
     const retryAtMs = progress && pauseReason === undefined ? retryAtMsOf(webhook, progress) : undefined;
+    const warnings = warningsOf(webhook, { pauseReason, lagMs, progress }, nowMs);
     const lastAttempt =
       (lastTest?.timeMs ?? 0) > (progress?.lastAttempt?.timeMs ?? 0) ? lastTest : progress?.lastAttempt;
     return {
@@ -260,7 +261,7 @@ export class Webhooks {
       authors: authorsOf(webhook),
       hasAuthorization: webhook.authorization !== undefined,
       pauseReason,
-      warning: warningOf(webhook, { pauseReason, lagMs, progress }, nowMs)?.text,
+      warning: warnings.map(({ text }) => text).join('. In addition, ') || undefined,
       failingLinks: progress?.held?.filter((lane) => backoffOf(webhook, lane) !== undefined).length ?? 0,
       skipped: progress?.skipped,
       retryAtMs,

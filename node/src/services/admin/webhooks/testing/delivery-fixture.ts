@@ -4,6 +4,7 @@ import type { EventType } from '@shortlink/common/admin/audit-events.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import type { HttpSender } from '../../../../ports/http-sender.ts';
 import { newLinksService } from '../../../links/links.ts';
+import type { LinksService } from '../../../links/links.ts';
 import { FakeShards, fakeDependencies } from '../../../testing/fake-shards.ts';
 import type { WebhookTools } from '../webhook-messages.ts';
 import { Webhooks } from '../webhooks.ts';
@@ -17,6 +18,7 @@ export interface Sent {
 export interface DeliveryFixture {
   readonly shards: FakeShards;
   readonly tools: WebhookTools;
+  readonly links: LinksService;
   readonly webhooks: Webhooks;
   readonly id: string;
   readonly requests: Sent[];
@@ -57,6 +59,7 @@ export async function startFixture(types?: readonly EventType[]): Promise<Delive
   const fixture: DeliveryFixture = {
     shards,
     tools,
+    links,
     webhooks,
     id,
     requests: [],
