@@ -174,7 +174,10 @@ export interface Methods {
     readonly cursor?: string | undefined;
   }, options?: CallOptions) => Promise<ExportPage>;
   /** Get the allowed and blocked destination hosts. */
-  readonly getDestinationPolicy: (input?: Record<string, never>, options?: CallOptions) => Promise<DestinationPolicy>;
+  readonly getDestinationPolicy: (input?: {
+    /** A host to look up in the blocklist. */
+    readonly host?: string | undefined;
+  }, options?: CallOptions) => Promise<DestinationPolicy>;
   /** Fetch the title of a destination. Requires `links.fetchTitles`. The node follows up to 5 redirects, and reads at most 1 MiB within 3 seconds. Each caller may fetch 30 titles a minute from each node. */
   readonly fetchTitle: (input: {
     readonly body: Loose<TitleRequest>;
@@ -2084,6 +2087,10 @@ export interface DestinationPolicy {
   readonly blocked: ReadonlyArray<string>;
   /** The entries of `blocked` that are bans, if any. */
   readonly banned?: ReadonlyArray<string>;
+  /** True if the node has a blocklist, which is too long to return. */
+  readonly hasBlocklist?: boolean;
+  /** With `host`, whether the blocklist blocks it. */
+  readonly isBlocklisted?: boolean;
 }
 
 export interface DestinationShare {
@@ -2299,6 +2306,8 @@ export interface ExplainedVisit {
 
 export interface ExportPage {
   readonly links: ReadonlyArray<ExportedLink>;
+  /** The links of this page that only the responding node’s blocklist stops. Their rows do not show it. */
+  readonly blocklisted?: ReadonlyArray<string>;
   /** The URL under which the default domain's links are served, if the node knows it. */
   readonly shortUrlBase?: string;
   /** The hosts in the short URLs of renamed domains, by domain name. */
@@ -4592,7 +4601,7 @@ export interface UtmValues {
   readonly content?: string;
 }
 
-export type VisitReason = "redirect" | "alias" | "password" | "confirmation" | "preview" | "scheduled" | "expired" | "usedUp" | "deleted" | "disabled" | "blocked" | "banned" | "blocklisted" | "brokenAlias" | "noPreview" | "unknownCode" | "root" | "retiredHost" | "file" | "malformed";
+export type VisitReason = "redirect" | "alias" | "password" | "confirmation" | "preview" | "scheduled" | "expired" | "usedUp" | "deleted" | "disabled" | "blocked" | "banned" | "blocklisted" | "brokenAlias" | "noPreview" | "unknownCode" | "root" | "retiredHost" | "file" | "healthCheck" | "malformed";
 
 export interface VisitorPage {
   readonly html: string;

@@ -110,10 +110,10 @@ const isRouted = ({ rules, forwardQuery, forwardPath, urlTemplate }: ExportedLin
 const lacksHash = (link: ExportedLink): boolean => link.hasPassword === true && link.passwordHash === undefined;
 
 function isRestricted(link: ExportedLink): boolean {
-  const { disabled, hasPassword, expiresAt, removedAt, validFrom, maxVisits } = link;
+  const { disabled, blocked, hasPassword, expiresAt, removedAt, validFrom, maxVisits } = link;
   const isEarly = validFrom !== undefined && Date.parse(validFrom) > Date.now();
   return (
-    [disabled, hasPassword, hasBooleanRestriction(link), isEarly].includes(true) ||
+    [disabled, blocked, hasPassword, hasBooleanRestriction(link), isEarly].includes(true) ||
     (expiresAt ?? removedAt ?? maxVisits) !== undefined
   );
 }
@@ -153,6 +153,16 @@ export async function* exportPages(
   }
 }
 
+/** Returns the links of a page for a use without the blocklist. Those that it stops look as if a ban stopped them. */
+export function servedLinks({ links, blocklisted }: ApiPage): readonly ExportedLink[] {
+  const codes = new Set(blocklisted);
+  return links.map((link) => {
+    if (!codes.has(link.code)) return link;
+    const { expiredUrl: _, ...stopped } = link;
+    return link.url === undefined ? stopped : { ...stopped, blocked: true };
+  });
+}
+
 /** The lines are the API's own JSON of the links, so only those with a password are parsed. */
 async function* exportJsonLines(api: Pick<Methods, 'exportLinks'>, filter: ExportFilter): AsyncGenerator<ExportPage> {
   const parse: CallOptions['parse'] = (body) => {
@@ -177,8 +187,11 @@ export async function* exportLinks(
   let { header } = writer;
   const isReserved = ({ removalReason }: ExportedLink): boolean =>
     format === 'csv' && !omitExpired && removalReason === 'expired';
-  for await (const { links: page, shortUrlBase = fallbackBase, primaryHosts = {} } of exportPages(api, filter)) {
-    const rows = omitExpired ? page : page.map(withLastVersion);
+  const isShlink = format === 'shlink-csv';
+  for await (const page of exportPages(api, filter)) {
+    const { shortUrlBase = fallbackBase, primaryHosts = {} } = page;
+    const given = isShlink ? servedLinks(page) : page.links;
+    const rows = omitExpired ? given : given.map(withLastVersion);
     const links = rows.filter((link) => !isDead(link) || isReserved(link));
     const hosts = new Map(Object.entries(primaryHosts));
     const defaultBase = shortUrlBase && `${shortUrlBase.replace(/\/+$/, '')}/`;
@@ -187,7 +200,6 @@ export async function* exportLinks(
       return writer.line(link, domain === undefined ? defaultBase : `https://${hosts.get(domain) ?? domain}/`);
     });
     const omitted = links.filter((_, i) => lines[i] === undefined).map(({ code }) => code);
-    const isShlink = format === 'shlink-csv';
     yield {
       bytes: new TextEncoder().encode(header + lines.join('')),
       links: links.length - omitted.length,

@@ -27,6 +27,7 @@ const reason = z
     'root',
     'retiredHost',
     'file',
+    'healthCheck',
     'malformed',
   ])
   .meta({ id: 'VisitReason' });

@@ -240,6 +240,12 @@ export const importExportOperations = {
       schema: z
         .object({
           links: z.array(exportedLink),
+          blocklisted: z
+            .array(linkCode)
+            .optional()
+            .describe(
+              'The links of this page that only the responding node’s blocklist stops. Their rows do not show it.',
+            ),
           shortUrlBase: z
             .string()
             .optional()

@@ -26,11 +26,11 @@ export class StaticEntries {
   }
 
   /** Reads `pages` only until every target is found. */
-  async ofAliases(pages: AsyncIterable<{ readonly links: readonly ExportedLink[] }>): Promise<EntriesByCode> {
+  async ofAliases(pages: AsyncIterable<readonly ExportedLink[]>): Promise<EntriesByCode> {
     const missing = new Set(this.#aliases.values());
     if (missing.size === 0) return new Map();
     const targets = new Map<string, StaticEntry>();
-    for await (const { links } of pages) {
+    for await (const links of pages) {
       for (const link of links)
         if (missing.delete(link.code) && !isAliasUrl(link.url)) targets.set(link.code, staticEntry(link, Date.now()));
       if (missing.size === 0) break;

@@ -8,10 +8,10 @@ import type { Io } from '@shortlink/common/cli/io.ts';
 import { defaultDomain, findDomain } from '@shortlink/common/links/domains.ts';
 import { hasPlaceholder, withRequestPath } from '@shortlink/common/links/url-template.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
-import { exportPages } from '@shortlink/importer/export-links.ts';
+import { exportPages, servedLinks } from '@shortlink/importer/export-links.ts';
 import type { ExportFilter } from '@shortlink/importer/export-links.ts';
 import { withoutDestinations } from '../../services/links/bans/domain-destinations.ts';
-import { hostMatcher } from '../../services/links/fields/host-lists.ts';
+import { hostMatcher, hostnameOf } from '../../services/links/fields/host-lists.ts';
 import { longProgress } from '../output/long-progress.ts';
 import { codeProgress } from './code-progress.ts';
 import { nginxHeader, nginxLocation } from './nginx-config.ts';
@@ -96,7 +96,7 @@ export class StaticExport {
     const entries = new StaticEntries();
     const isInDomain = ({ domain = defaultDomain }: ExportedLink): boolean => domain === this.#domain.name;
     let elsewhere = 0;
-    for await (const { links } of exportPages(this.#api, this.#filter)) {
+    for await (const links of this.#servedPages()) {
       elsewhere += links.filter((link) => !isInDomain(link) && link.url !== undefined).length;
       this.#addAll(entries.ofPage(links.filter(isInDomain)), add);
       yield;
@@ -104,7 +104,7 @@ export class StaticExport {
       if (percent === undefined) progress(`${this.count} links`, 0, 0);
       else progress(`${this.count} links, estimated percentage`, percent, 100);
     }
-    this.#addAll(await entries.ofAliases(exportPages(this.#api, this.#filter)), add);
+    this.#addAll(await entries.ofAliases(this.#servedPages()), add);
     yield;
     const notes = [
       [this.#omitted, 'omitted'],
@@ -112,6 +112,10 @@ export class StaticExport {
       [elsewhere, 'in other domains, which --domain selects'],
     ] as const;
     for (const [count, note] of notes) if (count > 0) io.err(`shortlink: ${counted(count, 'link')} ${note}`);
+  }
+
+  async *#servedPages(): AsyncGenerator<readonly ExportedLink[]> {
+    for await (const page of exportPages(this.#api, this.#filter)) yield servedLinks(page);
   }
 
   #addAll(entries: EntriesByCode, add: Add): void {
@@ -130,11 +134,16 @@ export class StaticExport {
   }
 }
 
-/** Omits the domain's destinations on banned hosts, as the cluster does. */
+/** Omits the domain's destinations on banned or listed hosts, as the cluster does. */
 async function asServed(api: Api, domain: Domain): Promise<Domain> {
   if (domain.rootUrl === undefined && domain.notFoundUrl === undefined) return domain;
-  const { banned = [] } = await api.getDestinationPolicy();
-  return withoutDestinations(domain, hostMatcher(banned));
+  const { banned = [], hasBlocklist } = await api.getDestinationPolicy();
+  const stopped = [...banned];
+  for (const url of hasBlocklist === true ? [domain.rootUrl, domain.notFoundUrl] : []) {
+    const host = url && hostnameOf(url);
+    if (host && (await api.getDestinationPolicy({ host })).isBlocklisted === true) stopped.push(host);
+  }
+  return withoutDestinations(domain, hostMatcher(stopped));
 }
 
 function withoutPlaceholders(domain: Domain, io: Io): Domain {

@@ -25,7 +25,6 @@ import { checkHost, checkOrigin } from '../shared/host-check.ts';
 import type { HostPolicy } from '../shared/host-check.ts';
 import { HttpListener } from '../shared/http-listener.ts';
 import { serveReady } from '../shared/ready-route.ts';
-import type { SharedReadiness } from '../shared/ready-route.ts';
 import type { RemovalWatch } from '../shared/removal-watch.ts';
 import { RequestBody } from '../shared/request-body.ts';
 import { requestIdHeader } from '../shared/request-log.ts';
@@ -63,7 +62,6 @@ export interface ApiServerOptions extends ApiServices, HostPolicy, RequestServic
   readonly goLinkDomains?: ReadonlySet<string> | undefined;
   readonly acks: Acks;
   readonly consoleSite?: ConsoleSite;
-  readonly readiness?: SharedReadiness;
   readonly metrics: MetricsSink;
   /** Enables TLS. With `requestCert` and `ca`, clients may authenticate with a certificate. */
   readonly tls?: TlsOptions | undefined;

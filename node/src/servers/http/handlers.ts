@@ -3,6 +3,7 @@
 import { openApiDocument } from '@shortlink/api/openapi.ts';
 import { portableDocument } from '@shortlink/api/portable-schemas.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
+import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import type { Backups } from '../../ports/backups.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { EventService } from '../../services/admin/audit-log/events.ts';
@@ -40,6 +41,7 @@ import { TokenRevoker } from '../auth/token-revoker.ts';
 import type { UrlExplainer } from '../redirect/explain/url-explainer.ts';
 import type { DesignOptions } from '../redirect/page-design.ts';
 import { requestHead } from '../shared/public-url.ts';
+import type { SharedReadiness } from '../shared/ready-route.ts';
 import { requestTarget } from '../shared/request-target.ts';
 import { apiKeyHandlers } from './access/api-key-handlers.ts';
 import { deviceHandlers } from './access/device-handlers.ts';
@@ -125,6 +127,7 @@ export interface ApiServices extends StoredCredentials {
   readonly groups: ConsumerGroups;
   readonly webhooks: Webhooks;
   readonly isReady?: () => boolean;
+  readonly readiness?: SharedReadiness;
   readonly admin: AdminService;
   readonly chunks: ChunkService;
   readonly maintenance: MaintenanceService;
@@ -185,11 +188,8 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     ...chunkHandlers(services.chunks),
     ...chunkJobHandlers(services.maintenance),
     ...backupHandlers(services.backups),
-    explainUrl: async ({ url }, { options }) => services.explainer.explain(url, options),
-    getDestinationPolicy: async () => {
-      const { allowed = [], blocked = [], banned = [] } = services.links.hostLists ?? {};
-      return { allowed, blocked: [...blocked, ...banned], banned: banned.length === 0 ? undefined : banned };
-    },
+    explainUrl: async ({ url }, { options }) => services.explainer.explain(url, options, services.readiness),
+    getDestinationPolicy: async ({ host }) => destinationPolicyJson(services.links, host),
     watch: redirectToLive,
     subscribeToRooms: redirectToLive,
     publishToRoom: redirectToLive,
@@ -197,4 +197,15 @@ export function apiHandlers(services: ApiServices): Handlers<typeof operations> 
     getDescription: async () =>
       (document ??= new JsonText(JSON.stringify(portableDocument(openApiDocument(operations))))),
   });
+}
+
+function destinationPolicyJson({ hostLists }: LinksService, host: string | undefined) {
+  const { allowed = [], blocked = [], banned = [], blocklist } = hostLists ?? {};
+  return {
+    allowed,
+    blocked: [...blocked, ...banned],
+    banned: banned.length === 0 ? undefined : banned,
+    hasBlocklist: blocklist?.table === undefined ? undefined : true,
+    isBlocklisted: host === undefined ? undefined : blocklist?.entryFor(hostNameOf(host)) !== undefined,
+  };
 }

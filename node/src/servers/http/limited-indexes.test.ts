@@ -50,6 +50,7 @@ const values: Readonly<Record<string, readonly (string | readonly string[])[]>> 
   code: ['a0'],
   codes: [['a0', 'z1']],
   domain: ['default'],
+  host: ['example.com'],
   url: [urlOf(1), 'https://go.example.com/a0', 'https://go.example.com/a2'],
   destination: [urlOf(1)],
   status: [linkStatuses, ...linkStatuses],

@@ -13,6 +13,7 @@ import { attributeProblem, normalizeTag } from '@shortlink/common/links/link-att
 import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
 import type { Destination } from '@shortlink/common/links/link-destinations.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
+import { servedLinks } from '@shortlink/importer/export-links.ts';
 import { checkAddressRange } from '../../../config/addresses.ts';
 import { checkFromHere } from '../../../offline/check-from-here.ts';
 import { HostLists } from '../../../services/links/fields/host-lists.ts';
@@ -111,11 +112,13 @@ export const linkCheck = command({
     const tag = tagOf(flags['tag-broken']);
     const client = clientOf(apiOf(flags));
     const progress = longProgress(io);
-    const hosts = new HostLists(await client.getDestinationPolicy());
+    const policy = await client.getDestinationPolicy();
+    const hosts = new HostLists(policy);
     const links = await readCandidates(client, flags, (count) => progress(`${count} links read`, 0, 0));
     const requested = links.flatMap(({ opened }) => opened);
     const verdicts = await checkFromHere(new Set(requested.map(({ url }) => url)), flags['allow-network'], {
       hosts,
+      screen: policy.hasBlocklist === true ? blocklistScreen(client) : undefined,
       userAgent: `shortlink-link-check/${version}`,
       concurrency: flags.concurrency,
       hostDelayMs: flags['host-delay'],
@@ -166,6 +169,21 @@ function tagOf(given: string | undefined): string | undefined {
   return tag;
 }
 
+/** Asks the cluster once about each host. A failed lookup is repeated for the next destination. */
+function blocklistScreen(client: Methods): (host: string) => Promise<Verdict | undefined> {
+  const known = new Map<string, boolean | undefined>();
+  return async (host) => {
+    try {
+      if (!known.has(host)) known.set(host, (await client.getDestinationPolicy({ host })).isBlocklisted);
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      return { status: 'unknown', detail: `cannot look up ${host} in the blocklist: ${error.message}` };
+    }
+    const detail = `redirects to ${host}, which is on the blocklist`;
+    return known.get(host) === true ? { status: 'blocked', detail } : undefined;
+  };
+}
+
 async function readCandidates(
   client: Methods,
   selection: Selection,
@@ -176,7 +194,7 @@ async function readCandidates(
   let cursor: string | undefined;
   do {
     const page = await client.exportLinks({ creatorId, cursor });
-    for (const link of page.links) {
+    for (const link of servedLinks(page)) {
       const destinations = destinationsOf(link);
       const redirects = link.disabled !== true && link.blocked !== true && destinations.length > 0;
       if (!redirects) continue;

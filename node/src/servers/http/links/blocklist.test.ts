@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { connect } from '@shortlink/client';
-import type { Api } from '@shortlink/client';
 import { expect, onTestFinished, test } from 'vitest';
+import { startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
+import { runCli } from '../../../cli/testing/fake-io.ts';
 import { tableOf } from '../../../services/links/blocklist/testing/blocklists.ts';
 import { adminToken, startApi } from '../../testing/api-fixture.ts';
 
@@ -10,15 +11,13 @@ const bad = 'https://bad.example/';
 const good = 'https://example.com/';
 
 async function start() {
-  const { server, origin, blocklist } = await startApi();
+  const { server, origin, shards, blocklist } = await startApi();
   onTestFinished(async () => server.close());
   const list = (text: string): void => void (blocklist.table = tableOf(text));
-  return { api: connect({ nodes: [origin], token: adminToken }).api, list };
-}
-
-async function exported(api: Api.Methods, cursor?: string): Promise<readonly Api.ExportedLink[]> {
-  const { links, nextCursor } = await api.exportLinks({ cursor });
-  return nextCursor === undefined ? links : [...links, ...(await exported(api, nextCursor))];
+  const cli = async (...args: string[]) => runCli(args, { SHORTLINK_API: origin, SHORTLINK_TOKEN: adminToken });
+  const exported = async (format: string): Promise<string> =>
+    new TextDecoder().decode((await cli('export', '--format', format)).outBytes);
+  return { api: connect({ nodes: [origin], token: adminToken }).api, origin, shards, list, cli, exported };
 }
 
 test('no write gives a link or a domain a listed destination', async () => {
@@ -49,8 +48,70 @@ test('a listed link is shown as stopped, can be corrected, and keeps no trace of
   list('bad.example');
   expect(await api.getLink({ code: 'phish' })).toEqual({ ...created, banned: true });
   expect(await api.getLink({ code: 'alias' })).toMatchObject({ targetStatus: 'blocked' });
-  expect(await exported(api)).toContainEqual(expect.objectContaining({ code: 'phish', blocked: true }));
   expect(await api.updateLink({ code: 'typo', body: { url: good } })).not.toHaveProperty('banned');
   list('other.example');
   expect(await api.getLink({ code: 'phish' })).toEqual(created);
+});
+
+test('an export is the same with and without the list, unless its format would publish a stopped link', async () => {
+  const { api, shards, list, exported } = await start();
+  const expiresAt = new Date(shards.nowMs + 1000).toISOString();
+  await api.createLink({ body: { code: 'fine', url: good } });
+  await api.createLink({ body: { code: 'phish', url: bad } });
+  await api.createLink({ body: { code: 'alias', url: 'alias-of:phish' } });
+  await api.createLink({ body: { code: 'over', url: good, expiresAt, expiredUrl: bad } });
+  await api.createLink({ body: { code: 'banned', url: 'https://banned.example/' } });
+  await api.putBan({ kind: 'host', value: 'banned.example' });
+  await api.putDomain({ domain: 'default', body: { rootUrl: `${bad}root`, notFoundUrl: `${good}missing` } });
+  shards.nowMs += 2000;
+  const before = [await exported('ndjson'), await exported('csv')];
+  list('bad.example\nbanned.example');
+  expect.soft([await exported('ndjson'), await exported('csv')]).toEqual(before);
+  for (const format of ['nginx', 'shlink-csv']) {
+    const text = await exported(format);
+    expect.soft(text, format).toContain('fine');
+    expect.soft(text, format).not.toMatch(/bad\.example|banned\.example/);
+  }
+  expect(await exported('nginx')).toContain(`${good}missing`);
+});
+
+test('an administrator’s import keeps an existing link that the list stops, and so its code', async () => {
+  const { api, origin, list } = await start();
+  list('bad.example');
+  const createdAt = '2020-01-01T00:00:00Z';
+  const links = [
+    { code: 'phish', url: bad, createdAt },
+    { code: 'over', removalReason: 'expired', expiredUrl: bad, createdAt },
+    { code: 'new', url: bad },
+  ] as const;
+  const { token } = await api.createApiKey({ body: { name: 'acme', role: 'member' } });
+  const rejected = await connect({ nodes: [origin], token }).api.importLinks({ body: { links } });
+  expect(rejected.results.map(({ status }) => status)).toEqual(['invalid', 'invalid', 'invalid']);
+  expect((await api.importLinks({ body: { links } })).results).toMatchObject([
+    { status: 'created', message: expect.stringContaining('the blocklist stops') },
+    { status: 'created' },
+    { status: 'invalid' },
+  ]);
+  expect(await api.explainUrl({ url: 'go.example/phish' })).toMatchObject({ reason: 'blocklisted' });
+  list('other.example');
+  expect(await api.explainUrl({ url: 'go.example/phish' })).toMatchObject({ location: bad });
+});
+
+test('a link check stops at a redirect to a listed host, and skips a listed link', async () => {
+  const { api, list, cli } = await start();
+  // The server lists its own host after the first hop, so that the test needs no other host.
+  const { origin, requests } = await startLoopback(({ path }, response) => {
+    list('127.0.0.1');
+    response.setHeader('location', '/landing');
+    return path === '/hop' ? 302 : 200;
+  });
+  await api.createLink({ body: { code: 'hop', url: `${origin}/hop` } });
+  list('bad.example');
+  const check = async (): Promise<unknown> =>
+    JSON.parse((await cli(...'link check --allow-network 127.0.0.1 --host-delay 0 --output json'.split(' '))).out);
+  expect(await check()).toMatchObject({
+    problems: [{ code: 'hop', status: 'blocked', detail: 'redirects to 127.0.0.1, which is on the blocklist' }],
+  });
+  expect(await check()).toMatchObject({ links: 0 });
+  expect(requests.map(({ path }) => path)).toEqual(['/hop']);
 });

@@ -9,6 +9,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
 import { publicAttributesOf } from '@shortlink/common/links/link-attributes.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/links/link-origin.ts';
+import type { BannableLink } from '../../../core/links/reads/resolution.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import type { ClickService } from '../../../services/analytics/clicks/clicks.ts';
 import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
@@ -46,11 +47,13 @@ export function importExportHandlers(
       ]);
       const withHashes = principal?.scope === 'admin';
       const counts = links.map((_, i): Counts => ({ clicks: totals[i], usedVisits: used[i] || undefined })).values();
+      const blocklisted = entries.filter((entry) => shortUrls.isOnlyBlocklisted(bannableOf(entry)));
       return {
         // The entries that have a link are in the order of `counts`.
         links: entries.map((entry) =>
           withBan(entryJson(entry, entry.link && counts.next().value, withHashes), entry, shortUrls),
         ),
+        blocklisted: blocklisted.length === 0 ? undefined : blocklisted.map(({ code }) => code),
         shortUrlBase: shortUrls.base.startsWith('http') ? shortUrls.base : undefined,
         primaryHosts: shortUrls.primaryHosts.size === 0 ? undefined : Object.fromEntries(shortUrls.primaryHosts),
         nextCursor: next,
@@ -107,10 +110,20 @@ function countedLink({ link, versions }: ExportEntry): Link | undefined {
   return link === undefined || maxVisits === link.maxVisits ? link : { ...link, maxVisits };
 }
 
-/** An export has no bans, so a link that only a ban stops is exported as blocked, and without its fallback URL. */
-function withBan(json: ExportedLink, { link, removal }: ExportEntry, shortUrls: ShortUrls): ExportedLink {
-  if (link?.disabled === true || removal?.reason === 'deleted') return json;
-  if (!shortUrls.isBanned(link ?? { expiredUrl: removal?.expiredUrl })) return json;
+/** A disabled or deleted link has nothing left to stop. */
+function bannableOf({ link, removal }: ExportEntry): BannableLink {
+  if (link?.disabled === true || removal?.reason === 'deleted') return {};
+  return link ?? { expiredUrl: removal?.expiredUrl };
+}
+
+/**
+ * An export has no bans, so a link that only a ban stops is exported as blocked, and without its fallback URL. The
+ * blocklist changes no row, because an import would make its effect permanent.
+ */
+function withBan(json: ExportedLink, entry: ExportEntry, shortUrls: ShortUrls): ExportedLink {
+  const { link, removal } = entry;
+  const bannable = bannableOf(entry);
+  if (!shortUrls.isBanned(bannable) || shortUrls.isOnlyBlocklisted(bannable)) return json;
   return { ...json, ...(link && { blocked: true }), ...(removal && { expiredUrl: undefined }) };
 }
 

@@ -18,6 +18,7 @@ import { newRedirectService } from '../../../services/links/visit/redirect.ts';
 import { currentMap } from '../../../services/shared/find-shard.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { noMetrics } from '../../../telemetry/sink.ts';
+import { SharedReadiness } from '../../shared/ready-route.ts';
 import { adminToken, startApi } from '../../testing/api-fixture.ts';
 import { DomainTable } from '../domain-table.ts';
 import { RedirectServer } from '../redirect-server.ts';
@@ -27,7 +28,9 @@ const url = 'https://example.org/';
 const options = { deadlineMs: Infinity, ifCreator: undefined };
 
 async function start() {
-  const { server, origin, shards, blocklist } = await startApi();
+  const readiness = new SharedReadiness();
+  readiness.set('ready');
+  const { server, origin, shards, blocklist } = await startApi({ readiness });
   // The fake random source would repeat the idempotency keys of the API.
   const dependencies = { ...fakeDependencies(shards), random: new SystemRandom(), blocklist };
   const { clock, scrypt } = dependencies;
@@ -43,6 +46,7 @@ async function start() {
       timeoutMs: 60_000,
     }),
     domains,
+    readiness,
     clock,
     metrics: noMetrics,
     status: 302,
@@ -128,6 +132,7 @@ test('every state of a link is explained with the response of a visit, and nothi
     'a.example/listed': { reason: 'blocklisted', blocklistEntry: '*.listed.example' },
     'a.example/host-ban': { reason: 'banned', ban: { kind: 'host', value: '*.banned.example' } },
     'a.example/owner-ban': { reason: 'banned', message: 'an administrator has banned the owner eve' },
+    'a.example/~ready': { reason: 'healthCheck', status: 200 },
     'a.example/%zz': { reason: 'malformed' },
     'b.example': { reason: 'root', location: `${url}root` },
     'b.example/sale': { reason: 'unknownCode', location: `${url}?q=sale` },

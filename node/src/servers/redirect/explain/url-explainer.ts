@@ -23,6 +23,7 @@ import type { ServiceDependencies } from '../../../services/shared/dependencies.
 import { currentMap } from '../../../services/shared/find-shard.ts';
 import { configuredHosts } from '../../served-hosts.ts';
 import type { HostOptions } from '../../served-hosts.ts';
+import type { SharedReadiness } from '../../shared/ready-route.ts';
 import { matchOf } from '../decide-visit.ts';
 import { DomainTable, noDomain } from '../domain-table.ts';
 import { GoLinks } from '../go-link-pages.ts';
@@ -68,12 +69,16 @@ export class UrlExplainer {
   }
 
   /** With `ifCreator`, the link of another owner fails in the same way as a URL without a link. @throws ServiceError */
-  async explain(text: string, options: CallOptions & { readonly ifCreator: string | undefined }): Promise<Explanation> {
+  async explain(
+    text: string,
+    options: CallOptions & { readonly ifCreator: string | undefined },
+    readiness?: SharedReadiness,
+  ): Promise<Explanation> {
     const { ifCreator, deadlineMs } = options;
     const { shards, blocklist } = this.#dependencies;
     const url = urlOf(text);
     const map = servedMap(currentMap(shards), blocklist);
-    const call = { deadlineMs, map, context: this.#contextFor(options), warnings: new Set<string>() };
+    const call = { deadlineMs, map, context: { ...this.#contextFor(options), readiness }, warnings: new Set<string>() };
     const isReadable = ({ creatorId }: ExplainedVisit): boolean => ifCreator === undefined || creatorId === ifCreator;
     const first = await this.#visit(url, call);
     if (!isReadable(first)) throw new ServiceError('notFound', 'the URL names none of your links');

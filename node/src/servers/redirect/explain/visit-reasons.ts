@@ -35,6 +35,7 @@ export const reasonTexts: Readonly<Record<Reason, string>> = {
   root: 'the URL has no code',
   retiredHost: 'this host serves no links, because it is not, or no longer, one of the hosts of a domain',
   file: 'the URL is that of a file, not of a link',
+  healthCheck: 'the URL is the health check for load balancers, whose status depends on the node',
   malformed: 'the URL is malformed or too long',
 };
 
@@ -45,6 +46,7 @@ const reasonsOfOutcomes: Partial<Record<Outcome['kind'], Reason>> = {
   askPassword: 'password',
   confirm: 'confirmation',
   preview: 'preview',
+  readiness: 'healthCheck',
 };
 
 /** Reports a link that a ban or the blocklist stops as `blocked`, because the decision does not tell them apart. */

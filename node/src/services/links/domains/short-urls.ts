@@ -5,7 +5,7 @@ import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { BannableLink } from '../../../core/links/reads/resolution.ts';
 import type { Blocklist } from '../blocklist/blocklist.ts';
-import { isStoppedByBan } from '../fields/banned-links.ts';
+import { blocklistEntryOf, isStoppedByBan } from '../fields/banned-links.ts';
 import { captorOf } from './public-url.ts';
 import type { DomainMap } from './public-url.ts';
 
@@ -56,6 +56,11 @@ export class ShortUrls {
   /** Whether a ban or the blocklist stops the link's short URL from redirecting. */
   isBanned(link: BannableLink): boolean {
     return isStoppedByBan(this.#map(), this.#blocklist, link);
+  }
+
+  /** Whether the blocklist stops the link, and no ban does. */
+  isOnlyBlocklisted(link: BannableLink): boolean {
+    return blocklistEntryOf(link, this.#blocklist) !== undefined && !isStoppedByBan(this.#map(), undefined, link);
   }
 
   /** Like `of`, but completes a base of `:PORT` with the host that the client used. */

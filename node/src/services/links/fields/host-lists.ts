@@ -3,6 +3,7 @@
 // compared in canonical form, so that no other spelling of a host escapes a list.
 import { hostNameOf } from '@shortlink/common/links/host-names.ts';
 import { canonicalPattern, matchesPattern } from '@shortlink/common/links/host-patterns.ts';
+import type { Blocklist } from '../blocklist/blocklist.ts';
 
 interface HostPatterns {
   /** If not empty, a host must match one of these. */
@@ -11,12 +12,7 @@ interface HostPatterns {
   readonly blocked: readonly string[];
   /** Like `blocked`, but set by administrators at run time. */
   readonly banned?: readonly string[] | undefined;
-  readonly blocklist?: ListedHosts | undefined;
-}
-
-/** The hosts of `links.blocklistFile`. */
-interface ListedHosts {
-  entryFor(host: string): string | undefined;
+  readonly blocklist?: Blocklist | undefined;
 }
 
 /** `example.com` matches only that host. `*.example.com` matches its subdomains, at any depth. */
@@ -24,7 +20,7 @@ export class HostLists implements HostPatterns {
   readonly allowed: readonly string[];
   readonly blocked: readonly string[];
   readonly banned: readonly string[];
-  readonly blocklist: ListedHosts | undefined;
+  readonly blocklist: Blocklist | undefined;
   readonly #banned: ReadonlySet<string>;
   readonly #allowed: ReadonlySet<string>;
   readonly #blocked: ReadonlySet<string>;
@@ -56,10 +52,7 @@ export class HostLists implements HostPatterns {
 }
 
 /** Returns a function that tests whether a URL is on one of these hosts or patterns, or on the blocklist. */
-export function hostMatcher(
-  patterns: readonly string[],
-  blocklist?: ListedHosts,
-): (url: string | undefined) => boolean {
+export function hostMatcher(patterns: readonly string[], blocklist?: Blocklist): (url: string | undefined) => boolean {
   if (patterns.length === 0 && blocklist === undefined) return () => false;
   const hosts = new HostLists({ allowed: [], blocked: patterns, blocklist });
   return (url) => url !== undefined && hosts.rejection(hostnameOf(url)) !== undefined;

@@ -8,6 +8,7 @@ import { asServiceError } from '../../shared/result-errors.ts';
 import { aliasNames, aliasWarning, stopsAliases } from '../aliases/affected-aliases.ts';
 import { claimErrors, recordExternalIds } from '../external-ids/id-claims.ts';
 import type { Claimant } from '../external-ids/id-claims.ts';
+import { HostLists } from '../fields/host-lists.ts';
 import { requireDomain } from '../fields/link-domains.ts';
 import { LinkFinder } from '../reuse/link-finder.ts';
 import type { FinderDependencies } from '../reuse/link-finder.ts';
@@ -37,13 +38,13 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
   return async (links, options) => {
     if (options.keepEdits === true && options.onConflict !== 'update')
       throw new ServiceError('invalid', 'keepEdits requires onConflict update', { field: 'keepEdits' });
+    const forExisting = options.isAdmin === true ? withoutBlocklist(context) : context;
     const checked = links.map((link): Row => {
       if (link.blocked === true && options.isAdmin !== true)
         return { status: 'invalid', message: 'the link is blocked, so only an administrator can import it' };
       try {
-        return (
-          candidateOf(context, link, options) ?? { status: 'skipped', message: 'the link has expired, and has no code' }
-        );
+        const candidate = candidateOf(existedBefore(link) ? forExisting : context, link, options);
+        return candidate ?? { status: 'skipped', message: 'the link has expired, and has no code' };
       } catch (error) {
         const { message, field, reason } = asServiceError(error);
         // Some programs free the code of a deleted link by adding a suffix to it, which no link here can have.
@@ -54,6 +55,15 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
     });
     return importRows(context, withoutSuperseded(await inKnownDomains(context, checked, options)), options, 1);
   };
+}
+
+/** Rejecting an existing link would free its code for another link. The blocklist stops its visits instead. */
+function withoutBlocklist(context: CreateContext): CreateContext {
+  const { policy } = context;
+  const { allowed = [], blocked = [], banned, blocklist } = policy.destinations.hostLists ?? {};
+  if (blocklist?.table === undefined) return context;
+  const destinations = { ...policy.destinations, hostLists: new HostLists({ allowed, blocked, banned }) };
+  return { ...context, policy: { ...policy, destinations } };
 }
 
 /** The old system may have given the code or external ID of a deleted link to a new one, which takes precedence. */

@@ -20,6 +20,7 @@ import type { WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { checkLinkUrl, checkUrl } from '../fields/allowed-urls.ts';
+import { blocklistEntryOf } from '../fields/banned-links.ts';
 import { checkAttributes, policyForExisting } from '../fields/check-attributes.ts';
 import { checkNewCode } from '../fields/link-codes.ts';
 import { domainNameOf } from '../fields/link-domains.ts';
@@ -110,6 +111,7 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
   if (link !== undefined && lacksHash(row)) warnings.push(lostPassword);
   const removal = link && !isExpired ? undefined : removalOf(context, row, link);
   if (removal !== undefined && !isNamed(row)) throw invalid('a removed link needs a code or an external ID');
+  warnings.push(...blocklistWarnings(context, link, removal));
   let versions: readonly LinkVersion[] = [];
   try {
     if (!isExpired) versions = versionsOf(context, whole, caller);
@@ -120,6 +122,15 @@ export function candidateOf(context: CreateContext, row: ImportedLink, caller: C
     warnings.push(`the history was ignored: ${message}`);
   }
   return withExpiredLink(context, whole, { code, domain, creatorId, link, removal, versions, warnings, given: row });
+}
+
+function blocklistWarnings(
+  { blocklist }: CreateContext,
+  link: Link | undefined,
+  removal: Candidate['removal'],
+): string[] {
+  const entry = blocklistEntryOf(link ?? { expiredUrl: removal?.expiredUrl }, blocklist);
+  return entry === undefined ? [] : [`the blocklist stops the link for as long as it has the entry ${entry}`];
 }
 
 function isNamed({ code, externalId }: ImportedLink): boolean {

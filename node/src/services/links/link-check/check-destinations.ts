@@ -21,6 +21,8 @@ export interface CheckSettings {
   readonly sender: Pick<HttpSender, 'send'>;
   readonly timers: Timers;
   readonly hosts: HostLists;
+  /** Looks up the host of a redirect in the blocklist, which only the nodes have. Returns undefined if it is not listed. */
+  readonly screen?: ((host: string) => Promise<Verdict | undefined>) | undefined;
   readonly userAgent: string;
   /** The number of hosts that are checked at once. */
   readonly concurrency: number;
@@ -81,6 +83,8 @@ async function follow(first: string, sender: PoliteSender, settings: CheckSettin
     const blocked = blockedVerdict(href, settings.hosts, hop === 0 ? 'points' : 'redirects');
     if (blocked !== undefined) return blocked;
     if (protocol !== 'http:' && protocol !== 'https:') return { status: 'skipped', detail: 'not an HTTP URL' };
+    const listed = hop === 0 ? undefined : await settings.screen?.(hostname);
+    if (listed !== undefined) return listed;
     const headers = { 'user-agent': settings.userAgent, accept: 'text/html, */*', ...jar.headersFor(href) };
     const result = await sender.send(hostname, { method: 'GET', url: href, headers, timeoutMs: settings.timeoutMs });
     const where = hop === 0 ? '' : `redirects to ${href}: `;
