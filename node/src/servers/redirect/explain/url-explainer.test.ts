@@ -187,6 +187,15 @@ test('the node options apply: the path of the public URL, the status, and go lin
   expect(await explainer.explain('a.example/go/unknown', options)).toMatchObject({ status: 404 });
 });
 
+test.for([' <https://a.example/sale> ', '(a.example/sale)', '"a.example/sale"', 'sale@a.example'])(
+  'a URL can be pasted as %s',
+  async (pasted) => {
+    const { api, create } = await start();
+    await create('sale');
+    expect(await api.explainUrl({ url: pasted })).toEqual(await api.explainUrl({ url: 'a.example/sale' }));
+  },
+);
+
 test('a text that is no URL is rejected, and an unavailable shard is not reported as a missing link', async () => {
   const { api, shards, dependencies } = await start();
   for (const text of ['', '/sale', 'ftp://a.example/sale', 'two words/sale'])

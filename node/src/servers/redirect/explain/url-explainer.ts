@@ -173,7 +173,11 @@ export class UrlExplainer {
 
 /** @throws ServiceError invalid */
 function urlOf(given: string): URL {
-  const text = given.trim();
+  const text = given
+    .trim()
+    .replace(/^[<(["'](.*)[>)\]"']$/, '$1')
+    // The API writes the code of a link on a domain as CODE@DOMAIN.
+    .replace(/^([^/:@]+)@([^/@]+)$/, '$2/$1');
   // The URL parser would take the first segment of a path, or another scheme, for the host.
   const isComplete = hasHttpScheme(text) || !/^(?:\/|[a-z]+:\/\/)/i.test(text);
   const url = isComplete ? URL.parse(hasHttpScheme(text) ? text : `https://${text}`) : null;
