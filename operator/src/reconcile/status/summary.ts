@@ -80,7 +80,7 @@ function haltSummary(status: ShortLinkClusterStatus): string | undefined {
 function healthSummary({ problems }: ShortLinkClusterStatus): string {
   if (problems === undefined) return 'Healthy';
   if (problems.includes('CertificateInvalid')) return 'Serving: certificates invalid';
-  if (problems.some((reason) => reason.endsWith('IndexFull'))) return 'Serving: index full';
+  if (problems.includes('SearchIndexFull') || problems.includes('ClickIndexFull')) return 'Serving: index full';
   if (problems.includes('BlocklistUnusable')) return 'Serving: blocklist unusable';
   return problems.includes('PublicUrlCaptured') ? 'Serving: public URL captured' : 'Serving: health unknown';
 }
