@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import { expect, test } from 'vitest';
+import { cli } from '../harness/command-line.ts';
 import { metric } from '../harness/metric.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import type { TestNode } from '../harness/test-node.ts';
@@ -56,4 +57,20 @@ test('nodes with and without a replica rank links from their index, also after S
   await gateway.startUntilReady();
   await expectTop(gateway, { b1: 7, c1: 1 });
   expect(await metric(gateway, 'shortlink_node_click_index_discards_total')).toBe(1);
+});
+
+test('a full index appears in info, and reports stay exact', async () => {
+  await using cluster = await TestCluster.start({ nodes: 1, replicas: 1, set: ['clicks.indexBytes=1KiB'] });
+  const api = apiOf(cluster.node(0));
+  const links = Array.from({ length: 200 }, (_, i) => ({ code: `a${i}`, url: 'https://example.com/', tags: ['red'] }));
+  await api.createLinks({ body: { links } });
+  await api.importClicks({ body: { code: 'a1', visits: [{ at: new Date().toISOString(), count: 5 }] } });
+  await eventually('the health problem', async () => {
+    await api.getClicks({ tag: 'red' });
+    return /ClickIndexFull on node0[^]*clicks\.indexBytes/.test((await cli(cluster, 'info')).out);
+  });
+  await eventually('an exact report', async () => {
+    const { period, caveats } = await api.getClicks({ tag: 'red' });
+    return period.clicks === 5 && caveats?.length === 0;
+  });
 });

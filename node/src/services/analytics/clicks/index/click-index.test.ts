@@ -296,6 +296,17 @@ test('gives way without a report if other data needs the disk, and is built agai
   expect([index.whyFull, await clicks()]).toEqual([undefined, 20]);
 });
 
+test('after giving way, is built again within the space that is left', async () => {
+  const { index, shards, clicks } = await setUp();
+  await clicks();
+  index.budget = { ...index.budget, maxBytes: 2 ** 20, mustGiveWay: true };
+  await index.timers.advance(diskCheckMs);
+  index.budget = { ...index.budget, mustGiveWay: false };
+  expect(await clicks()).toBeUndefined();
+  shards.nowMs += 60_000;
+  expect([await clicks(), index.whyFull]).toEqual([20, undefined]);
+});
+
 test('abandons a build that is about to fill the disk', async () => {
   const { index, shards, clicks, seen } = await setUp();
   seen.beforeRead = async () => {

@@ -29,6 +29,8 @@ const regrowth = 1.25;
 const rebuildIntervalMs = hourMs;
 /** Purges and the retention may have made room by then. */
 const retryMs = 6 * hourMs;
+/** After giving way, a new index stays within the smaller budget, so it only waits for the other data to be written. */
+const giveWayMs = 60_000;
 
 export class SizeLimit {
   readonly #tools: LimitTools;
@@ -78,7 +80,7 @@ export class SizeLimit {
         Infinity,
       );
     if (budget.mustGiveWay)
-      throw this.#exceeded('the click index was deleted to leave the disk to other data', maxBytes);
+      throw this.#exceeded('the click index was deleted to leave the disk to other data', maxBytes, giveWayMs);
     const today = Math.floor(clock.nowMs() / dayMs);
     while (store.bytes > maxBytes) {
       const oldest = store.oldestDay() ?? today;
@@ -89,8 +91,8 @@ export class SizeLimit {
     if (budget.isLogFull) catalog.commit();
   }
 
-  #exceeded(cause: string, maxBytes: number): IndexLimitError {
-    this.#deleted = { cause, maxBytes, untilMs: this.#tools.clock.monotonicMs() + retryMs };
+  #exceeded(cause: string, maxBytes: number, pauseMs = retryMs): IndexLimitError {
+    this.#deleted = { cause, maxBytes, untilMs: this.#tools.clock.monotonicMs() + pauseMs };
     return new IndexLimitError(cause);
   }
 
