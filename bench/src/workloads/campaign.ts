@@ -28,6 +28,7 @@ const memoryLimit = '512MiB';
 const batchSize = 1000;
 const queuedMax = 4000;
 const waitMs = 1_800_000;
+const foldStartMs = 30_000;
 const parts = 100;
 /** Each query, and the number of equal parts of the campaign that it covers. */
 const reports: readonly (readonly [name: string, query: Query, parts: number])[] = [
@@ -105,8 +106,9 @@ async function load(node: TestNode, links: number, plan: CampaignPlan): Promise<
 
 async function untilFolded(node: TestNode): Promise<void> {
   const lag = async (): Promise<number> => gauge(node, 'shortlink_node_click_fold_lag_seconds');
-  // The gauge is absent until the folds have started.
-  await eventually('the first fold', async () => (await lag()) > 0, waitMs);
+  // The gauge is absent until the folds have started, and stays 0 if the previous run has folded all visits.
+  const startedMs = performance.now() + foldStartMs;
+  await eventually('the first fold', async () => (await lag()) > 0 || performance.now() > startedMs, waitMs);
   await eventually('the last fold', async () => (await lag()) === 0, waitMs);
 }
 
