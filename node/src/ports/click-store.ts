@@ -62,12 +62,12 @@ export interface ClickStore {
   addTerm(list: StoredList, number: number, term: string): void;
   /** Stores only a hash of the code. The series needs a state before the next commit. */
   addSeries(id: number, code: string): void;
-  /** The state is JSON. Copies of it can outlast the series, so it must not contain anything that users entered. */
+  /** The state is one line of text. Copies of it can outlast the series, so it must not contain anything that users entered. */
   setSeries(id: number, state: string, dueMs: number | undefined): void;
   deleteSeries(id: number): void;
   statesOfCode(code: string): readonly string[];
-  /** Returns the states of these series as a JSON array, in the same order. */
-  states(ids: readonly number[]): string;
+  /** Returns the states of these series in the same order. */
+  states(ids: readonly number[]): readonly string[];
   /** Returns the states of the series that are due at this time, in the order of their IDs. */
   dueStates(nowMs: number, afterId: number, limit: number): readonly string[];
   text(number: number): string | undefined;

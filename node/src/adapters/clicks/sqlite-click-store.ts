@@ -13,7 +13,7 @@ import type { ClickStore, PartFilter, PartKey, PartPage, StoredList, UnfoldedEnt
 type Days = Parameters<ClickStore['parts']>[1];
 
 /** Increase this when the schema, or the encoding of any value, changes. Existing indexes are then rebuilt. */
-const schemaVersion = 3;
+const schemaVersion = 4;
 /** A row ID exceeds the safe integers, so only SQL combines the day with the key within that day. */
 const dayShift = 41;
 const keysPerDay = 2 ** dayShift;
@@ -129,13 +129,16 @@ export class SqliteClickStore implements ClickStore {
     return rows.map((row) => verified(row, Number(row['id'])));
   }
 
-  states(ids: readonly number[]): string {
+  states(ids: readonly number[]): readonly string[] {
     const statement = this.#sql(`
-      SELECT count(*) AS count, group_concat(series.value) AS states
+      SELECT total(checksum) AS checksums, group_concat(series.value, char(10)) AS states
       FROM json_each(?) AS ids CROSS JOIN series ON series.id = ids.value`);
-    const { count, states } = statement.get(JSON.stringify(ids)) ?? {};
-    if (count !== ids.length) throw new Error('the index lacks a series');
-    return `[${String(states ?? '')}]`;
+    const row = statement.get(JSON.stringify(ids));
+    const states = typeof row?.['states'] === 'string' ? row['states'].split('\n') : [];
+    const checksums = states.reduce((sum, state, i) => sum + crc32(state, ids[i]), 0);
+    if (states.length !== ids.length || checksums !== row?.['checksums'])
+      throw new Error('a series of the index is missing or has a wrong checksum');
+    return states;
   }
 
   dueStates(nowMs: number, afterId: number, limit: number): readonly string[] {

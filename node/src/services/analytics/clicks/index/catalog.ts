@@ -9,6 +9,7 @@ import type { ClickStore, StoredList } from '../../../../ports/click-store.ts';
 import { linkOfSeries, linkSeries } from '../../../shared/link-series.ts';
 import { overviewSeries } from '../../click-storage/click-series.ts';
 import type { KindCounts } from '../../click-storage/click-series.ts';
+import { JsonCursor } from './json-cursor.ts';
 import { LinkPages } from './link-pages.ts';
 import { withoutSeries } from './part-format.ts';
 
@@ -43,7 +44,7 @@ export interface SeriesTotals {
   allTime: KindCounts;
 }
 
-/** The stored form of a series. */
+/** The stored form of a series. It begins with what a report needs. */
 type State = readonly [
   id: number,
   clicks: number,
@@ -112,10 +113,12 @@ export class Catalog {
   withTotals<T extends Pick<IndexedSeries, 'id' | 'series'>>(
     selected: readonly T[],
   ): (SeriesTotals & { readonly series: string; readonly of: T })[] {
-    const states = JSON.parse(this.store.states(selected.map(({ id }) => id))) as readonly State[];
+    const states = this.store.states(selected.map(({ id }) => id));
     return selected.map((of, i) => {
-      const [id, clicks, bots, previews, targets] = defined(states[i], 'the state of a series');
-      return { id, series: of.series, targets, allTime: { clicks, bots, previews }, of };
+      const state = new JsonCursor(defined(states[i], 'the state of a series'));
+      const id = state.number();
+      const allTime = { clicks: state.number(), bots: state.number(), previews: state.number() };
+      return { id, series: of.series, targets: state.strings(), allTime, of };
     });
   }
 

@@ -8,8 +8,10 @@ import type { Link } from '../../../../core/links/rows/link.ts';
 import { seriesPerBlock } from '../../../../ports/click-store.ts';
 import type { ClickStore } from '../../../../ports/click-store.ts';
 import type { IndexedLink } from '../../../../ports/search-index.ts';
+import { linkOfSeries, linkSeries } from '../../../shared/link-series.ts';
 import { factsOf } from '../read/attribution.ts';
-import type { LinkFacts } from '../read/attribution.ts';
+import type { Destination, LinkFacts } from '../read/attribution.ts';
+import { JsonCursor } from './json-cursor.ts';
 
 /** What selecting, ranking and summing a link needs. */
 export interface StoredLink extends LinkFacts, Pick<Link, 'code' | 'creatorId' | 'createdAtMs' | 'createRevision'> {
@@ -19,27 +21,40 @@ export interface StoredLink extends LinkFacts, Pick<Link, 'code' | 'creatorId' |
   readonly isBlocked: boolean;
 }
 
-type StoredDestination = readonly [id: string, uses: number, source: string, medium: string, campaign: string];
-
-/** A line has only the series if its link has not been read yet, or is no longer kept. It is empty if it was erased. */
-type Line = readonly [series: string] | LinkLine;
+/** A line has no link if that has not been read yet, or is no longer kept. It is empty if its series was erased. */
+type Line = readonly [code: string, seriesRevision: number, link: null] | LinkLine;
 
 type LinkLine = readonly [
-  series: string,
-  creatorId: string,
-  status: LinkStatus,
-  flags: number,
+  code: string,
+  seriesRevision: number,
   createdAtMs: number,
   createRevision: number,
   imported: number,
+  destinationIds: readonly string[],
+  traits: Traits,
+];
+
+/** The links of a campaign usually share these, so a report parses each distinct value only once. */
+type Traits = readonly [
+  creatorId: string,
+  status: LinkStatus,
+  flags: number,
   tags: readonly string[],
   ownDestination: number,
-  destinations: readonly StoredDestination[],
+  destinations: readonly (readonly [uses: number, source: string, medium: string, campaign: string])[],
 ];
+
+interface SharedFacts extends Pick<StoredLink, 'creatorId' | 'status' | 'tags'> {
+  readonly flags: number;
+  readonly own: number;
+  readonly destinations: readonly Omit<Destination, 'id'>[];
+}
 
 const linesPerPage = 256;
 const pagesPerBlock = seriesPerBlock / linesPerPage;
 const cachedPages = 8;
+/** Checked before each block, because every key can keep a page in memory. */
+const parsedTraitsMax = 256;
 const flagBits = { isBlocked: 1, isEdited: 2, lacksDestinations: 4 } as const;
 
 export class LinkPages {
@@ -51,12 +66,12 @@ export class LinkPages {
   }
 
   seriesOf(id: number): string {
-    const [series] = JSON.parse(defined(this.#pageOf(id).lines[(id - 1) % linesPerPage], 'a line')) as Line;
-    return series;
+    const line = new JsonCursor(defined(this.#pageOf(id).lines[(id - 1) % linesPerPage] || undefined, 'a line'));
+    return linkSeries({ code: line.string(), createRevision: line.number() });
   }
 
   set(id: number, series: string, link: IndexedLink | undefined): void {
-    this.#setLine(id, JSON.stringify(link === undefined ? [series] : lineOf(series, link)));
+    this.#setLine(id, lineOf(series, link));
   }
 
   erase(id: number): void {
@@ -69,20 +84,26 @@ export class LinkPages {
     this.#cache.clear();
   }
 
-  /** Returns the committed links of a block, except some in which one of the values appears in no field. */
-  inBlock(block: number, values: readonly string[]): StoredLink[] {
+  /** Returns a function that reads the committed links of a block, except some that lack one of the values. */
+  reader(values: readonly string[]): (block: number) => StoredLink[] {
     const texts = values.map((value) => JSON.stringify(value));
     const hasAll = (text: string): boolean => texts.every((one) => text.includes(one));
-    const links: StoredLink[] = [];
-    for (let number = (block - 1) * pagesPerBlock; number < block * pagesPerBlock; number++) {
-      const page = this.#store.text(number);
-      if (page === undefined || !hasAll(page)) continue;
-      // One call for the page is much faster than one for each line.
-      const wanted = page.split('\n').map((text) => (text !== '' && hasAll(text) ? text : 'null'));
-      for (const [i, line] of (JSON.parse(`[${wanted.join()}]`) as readonly (Line | null)[]).entries())
-        if (line !== null && line.length !== 1) links.push(linkOf(number * linesPerPage + i + 1, line));
-    }
-    return links;
+    const parsed = new Map<string, SharedFacts>();
+    return (block) => {
+      if (parsed.size > parsedTraitsMax) parsed.clear();
+      const links: StoredLink[] = [];
+      const end = Math.min(block * pagesPerBlock, this.#store.lastSeriesId / linesPerPage);
+      for (let number = (block - 1) * pagesPerBlock; number < end; number++) {
+        const page = defined(this.#store.text(number), 'a page of links');
+        if (!hasAll(page)) continue;
+        let id = number * linesPerPage;
+        for (const line of page.split('\n')) {
+          id++;
+          if (line !== '' && !line.endsWith('null]') && hasAll(line)) links.push(linkOf(id, line, parsed));
+        }
+      }
+      return links;
+    };
   }
 
   #setLine(id: number, line: string): void {
@@ -105,35 +126,43 @@ export class LinkPages {
 
 /** Returns a link as a page would. */
 export function storedLinkOf(id: number, series: string, link: IndexedLink): StoredLink {
-  return linkOf(id, lineOf(series, link));
+  return linkOf(id, lineOf(series, link), new Map());
 }
 
-function lineOf(series: string, link: IndexedLink): LinkLine {
+function lineOf(series: string, link: IndexedLink | undefined): string {
+  const { code, createRevision: seriesRevision } = defined(linkOfSeries(series), 'the link of a series');
+  if (link === undefined) return JSON.stringify([code, seriesRevision, null] satisfies Line);
   const { tags, imported, isEdited, lacksDestinations, currentId, destinations } = factsOf(link);
   const flags =
     (link.block === undefined ? 0 : flagBits.isBlocked) |
     (isEdited ? flagBits.isEdited : 0) |
     (lacksDestinations ? flagBits.lacksDestinations : 0);
-  return [
-    series,
+  const traits: Traits = [
     link.creatorId,
     link.status,
     flags,
-    link.createdAtMs,
-    link.createRevision,
-    imported,
     tags,
     destinations.findIndex(({ id }) => id === currentId),
-    destinations.map(({ id, uses, utm }) => [id, uses, utm.utmSource, utm.utmMedium, utm.utmCampaign]),
+    destinations.map(({ uses, utm }) => [uses, utm.utmSource, utm.utmMedium, utm.utmCampaign]),
   ];
+  const ids = destinations.map(({ id }) => id);
+  const line: Line = [code, seriesRevision, link.createdAtMs, link.createRevision, imported, ids, traits];
+  return JSON.stringify(line);
 }
 
-function linkOf(id: number, line: LinkLine): StoredLink {
-  const [series, creatorId, status, flags, createdAtMs, createRevision, imported, tags, own, destinations] = line;
+function linkOf(id: number, text: string, parsed: Map<string, SharedFacts>): StoredLink {
+  const line = new JsonCursor(text);
+  const code = line.string();
+  const series = linkSeries({ code, createRevision: line.number() });
+  const createdAtMs = line.number();
+  const createRevision = line.number();
+  const imported = line.number();
+  const ids = line.strings();
+  const { creatorId, status, flags, tags, own, destinations } = sharedFactsOf(line.last(), parsed);
   return {
     id,
     series,
-    code: series.slice(0, series.indexOf('\0')),
+    code,
     creatorId,
     status,
     createdAtMs,
@@ -143,11 +172,20 @@ function linkOf(id: number, line: LinkLine): StoredLink {
     isBlocked: (flags & flagBits.isBlocked) !== 0,
     isEdited: (flags & flagBits.isEdited) !== 0,
     lacksDestinations: (flags & flagBits.lacksDestinations) !== 0,
-    currentId: defined(destinations[own], 'the URL of a link')[0],
-    destinations: destinations.map(([urlId, uses, utmSource, utmMedium, utmCampaign]) => ({
-      id: urlId,
-      uses,
-      utm: { utmSource, utmMedium, utmCampaign },
-    })),
+    currentId: defined(ids[own], 'the URL of a link'),
+    destinations: destinations.map(({ uses, utm }, i) => ({ id: defined(ids[i], 'a destination'), uses, utm })),
   };
+}
+
+function sharedFactsOf(traits: string, parsed: Map<string, SharedFacts>): SharedFacts {
+  const known = parsed.get(traits);
+  if (known !== undefined) return known;
+  const [creatorId, status, flags, tags, own, stored] = JSON.parse(traits) as Traits;
+  const destinations = stored.map(([uses, utmSource, utmMedium, utmCampaign]) => ({
+    uses,
+    utm: { utmSource, utmMedium, utmCampaign },
+  }));
+  const facts = { creatorId, status, flags, tags, own, destinations };
+  parsed.set(traits, facts);
+  return facts;
 }

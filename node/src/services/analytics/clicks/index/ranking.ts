@@ -3,13 +3,14 @@
 // for each destination, because a selection can have millions.
 import { hexId, omitted } from '../../click-storage/combinations.ts';
 import { namesMax } from '../query/period-sums.ts';
-import { destinationUses } from '../read/attribution.ts';
+import { destinationUses, idOfTarget } from '../read/attribution.ts';
 import { ranked, withRemainder } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
 import type { StoredLink } from './link-pages.ts';
 
 interface ClickedLink {
   readonly link: StoredLink;
+  readonly targets: readonly Share[];
   readonly clicks: number;
 }
 
@@ -20,6 +21,8 @@ export interface NamedLink {
   readonly clicks: number;
 }
 
+const zero = 0x30;
+const letterA = 0x61;
 const namingUses = destinationUses.former | destinationUses.current | destinationUses.rule;
 
 export class Ranking {
@@ -28,14 +31,15 @@ export class Ranking {
   readonly #uses: Int32Array[] = [];
   #top: readonly ClickedLink[] = [];
 
-  /** `destinations` has the clicks of these links by `idOfTarget`. */
-  add(links: readonly ClickedLink[], destinations: ReadonlyMap<string, number>): void {
+  add(links: readonly ClickedLink[]): void {
     const sums = this.#clicksByDestination;
-    for (const [name, clicks] of destinations) {
-      if (name === omitted) continue;
-      const id = numberOf(name);
-      sums.set(id, (sums.get(id) ?? 0) + clicks);
-    }
+    for (const { link, targets } of links)
+      for (const { name, clicks } of targets) {
+        const destination = idOfTarget(name, '') || link.currentId;
+        if (clicks === 0 || destination === omitted) continue;
+        const id = numberOf(destination);
+        sums.set(id, (sums.get(id) ?? 0) + clicks);
+      }
     this.#uses.push(usesOf(links));
     const last = this.#top[namesMax - 1];
     const candidates = links.filter((one) => one.clicks > 0 && (last === undefined || byRank(one, last) < 0));
@@ -79,9 +83,14 @@ function usesOf(links: readonly ClickedLink[]): Int32Array {
   return new Int32Array(entries);
 }
 
-/** V8 stores a signed 32-bit integer without allocating an object. */
+/** V8 stores a signed 32-bit integer without allocating an object. `parseInt` takes several times as long. */
 function numberOf(destinationId: string): number {
-  return Number.parseInt(destinationId, 16) | 0;
+  let number = 0;
+  for (let at = 0; at < destinationId.length; at++) {
+    const digit = destinationId.charCodeAt(at);
+    number = (number << 4) | (digit < letterA ? digit - zero : digit - letterA + 10);
+  }
+  return number;
 }
 
 /** Links with equal clicks are in the order of a search: newest first. */

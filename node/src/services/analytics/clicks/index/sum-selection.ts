@@ -32,7 +32,7 @@ export async function sumSelection(
   const { catalog } = view;
   const { selector } = query.matches;
   const isSelected = linkTest(query);
-  const values = requiredValues(query);
+  const linksIn = catalog.links.reader(requiredValues(query));
   const filterOf = targetFilterOf(selector);
   const sums = newSums(query.sums);
   const adder = new PartAdder(catalog, sums);
@@ -40,23 +40,25 @@ export async function sumSelection(
   const ranking = new Ranking();
   const codes = new Set<string>();
   let allTime = sumKinds([]);
-  for (let block = 1; block <= blockOf(catalog.store.lastSeriesId); block++) {
+  // Later blocks have newer links, which win a tie, so this order leaves few candidates for the ranking to sort.
+  for (let block = blockOf(catalog.store.lastSeriesId); block >= 1; block--) {
     await view.pace();
-    const links = catalog.links.inBlock(block, values).filter(isSelected);
+    const links = linksIn(block).filter(isSelected);
     if (links.length === 0) continue;
     const selected = catalog.withTotals(links);
     sums.nextSeries(filterOf && new Map(links.map((link) => [link.series, filterOf(link)])));
     adder.select(selected, filterOf === undefined);
     await addBlock(view, adder, block, summedDays(query.sums));
-    const summed = selected.map((one) => ({ link: one.of, targets: adder.targetsOf(one) }));
+    const summed = selected.map((one) => {
+      const targets = adder.targetsOf(one);
+      return { link: one.of, targets, clicks: sumOf(targets) };
+    });
     tally.add(summed);
-    ranking.add(
-      summed.map(({ link, targets }) => ({ link, clicks: sumOf(targets) })),
-      tally.destinations,
-    );
-    tally.destinations.clear();
+    ranking.add(summed);
     allTime = sumKinds([allTime, ...selected.map((one) => one.allTime)]);
-    if (query.includeCodes === true) for (const { code } of links) codes.add(code);
+    // Each code is a substring, which would keep its whole page in memory.
+    if (query.includeCodes === true)
+      for (const code of structuredClone(links.map((link) => link.code))) codes.add(code);
   }
   const figures = periodFigures(query.sums, sums);
   const destinations = ranking.destinations(figures.stats.clicks);

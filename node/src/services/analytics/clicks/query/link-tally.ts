@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Groups the clicks of links by their tags, UTM values and destinations, without keeping the links.
+// Groups the clicks of links by their tags and UTM values, without keeping the links.
 import { byUtmField, utmFields } from '../../../../ports/utm-values.ts';
 import type { UtmField } from '../../../../ports/utm-values.ts';
-import { idOfTarget } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
 import { addClicks, rankedSums, sumOf } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
@@ -20,8 +19,6 @@ export interface TalliedLinks {
 }
 
 export class LinkTally {
-  /** The clicks by `idOfTarget`. */
-  readonly destinations: Map<string, number> = new Map();
   readonly #selector: TargetSelector;
   readonly #tags = new Map<string, number>();
   readonly #utm = byUtmField(() => new Map<string, number>());
@@ -35,10 +32,7 @@ export class LinkTally {
     const figures = this.#figures;
     for (const { link, targets } of links) {
       figures.imported += link.imported;
-      for (const { name, clicks } of targets) {
-        for (const tag of link.tags) addClicks(this.#tags, tag, clicks);
-        addClicks(this.destinations, idOfTarget(name, '') || link.currentId, clicks);
-      }
+      for (const { clicks } of targets) for (const tag of link.tags) addClicks(this.#tags, tag, clicks);
     }
     const visited = links.filter(({ targets }) => targets.length > 0);
     const utm = utmShares(visited);

@@ -5,9 +5,9 @@ import { linkSeries } from '../../../shared/link-series.ts';
 import type { KindCounts } from '../../click-storage/click-series.ts';
 import { omitted } from '../../click-storage/combinations.ts';
 import type { AttributedLink } from '../../click-storage/former-urls.ts';
-import { factsOf, idOfUrl, urlsOf } from '../read/attribution.ts';
+import { factsOf, idOfTarget, idOfUrl, urlsOf } from '../read/attribution.ts';
 import type { TargetSelector } from '../read/attribution.ts';
-import { rankedSums } from '../read/shares.ts';
+import { sharesOf } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
 import { LinkTally } from './link-tally.ts';
 import type { TalliedLinks } from './link-tally.ts';
@@ -46,13 +46,17 @@ export function totalsOf(
     return { link, clicks, targets };
   });
   const tally = new LinkTally(selector);
-  tally.add(links.map(({ link, targets }) => ({ link: factsOf(link), targets })));
+  const withFacts = links.map(({ link, targets }) => ({ link: factsOf(link), targets }));
+  tally.add(withFacts);
+  const destinations = withFacts.flatMap(({ link, targets }) =>
+    targets.map(({ name, clicks }) => ({ name: idOfTarget(name, '') || link.currentId, clicks })),
+  );
   return {
     ...summed,
     ...tally.totals(),
     ranked: links.map(({ link, clicks }) => ({ link, clicks })).sort(byClicks),
     allTime: sumKinds([...bySeries.values()].map(({ allTime }) => allTime)),
-    destinations: rankedSums(tally.destinations),
+    destinations: sharesOf(destinations),
     isComplete: true,
   };
 }
