@@ -42,16 +42,18 @@ export function useQuery<T>(
     const controller = new AbortController();
     const { signal } = controller;
     let timer: number | undefined;
-    const poll = async (): Promise<void> => {
-      const startMs = performance.now();
+    let hasWholeResult = false;
+    const poll = async (startMs = performance.now()): Promise<void> => {
       let delayMs = pollMs;
       try {
         const data = await load({ signal });
         delayMs = Math.min(pollMaxMs, Math.max(pollMs, (performance.now() - startMs) / pollShare));
-        // The next request continues a count that the node has paused.
-        if (data instanceof Object && 'linksRead' in data) delayMs = 0;
         if (signal.aborted) return;
-        setResult({ key, data });
+        // The next request continues a count that the node has paused. Meanwhile, the previous count stays visible.
+        const isPaused = data instanceof Object && 'linksRead' in data;
+        if (!isPaused || !hasWholeResult) setResult({ key, data });
+        hasWholeResult ||= !isPaused;
+        if (isPaused && !document.hidden) return void poll(startMs);
       } catch (error) {
         if (signal.aborted) return;
         detectSignOut(error);

@@ -64,6 +64,14 @@ async function mixedLinks(isImported: (i: number) => boolean) {
   return { ...cluster, whole: memorySearch(cluster.dependencies) };
 }
 
+async function untilWhole<T extends { readonly complete: boolean }>(request: () => Promise<T>): Promise<T> {
+  for (let i = 0; i < 5; i++) {
+    const response = await request();
+    if (response.complete) return response;
+  }
+  return expect.fail('the response is still incomplete');
+}
+
 const queries = [{}, { oldestFirst: true }, { tags: ['rare'] }, { text: 'z1', byRelevance: true }].flatMap((query) =>
   [1, 6].map((limit) => ({ ...query, limit, statuses: linkStatuses })),
 );
@@ -133,11 +141,14 @@ test('totals that take longer than a request become whole when it is repeated', 
   cost.msPerRead = 700;
   const requests: readonly (readonly [() => Promise<object>, object])[] = [
     [async () => page(search, { limit: 5, includeTotal: true }), { total: 2500 }],
-    [async () => page(search, { limit: 1, byClicks: true }), { complete: true, links: [{ code: codeOf(2499) }] }],
+    [
+      async () => page(search, { limit: 1, byClicks: true }),
+      { complete: true, links: [expect.objectContaining({ code: codeOf(2499) })] },
+    ],
     [countTags, { complete: true, tags: [{ tag: 't0', count: 1250 }] }],
     [
       async () => search.creators({ limit: 5 }, { ...call(), ifCreator: 'ann' }),
-      { complete: true, creators: [{ count: 2500 }] },
+      { complete: true, creators: [{ creatorId: 'ann', count: 2500 }] },
     ],
     [
       async () => search.summarize({ creatorId: 'ann' }, call()),
@@ -148,17 +159,28 @@ test('totals that take longer than a request become whole when it is repeated', 
     cost.links = 0;
     expect(await request()).not.toMatchObject(whole);
     expect(cost.links).toBeLessThan(2500);
-    for (let i = 0; i < 3; i++) await Promise.all([request(), request()]);
-    expect(await request()).toMatchObject(whole);
+    const responses = [];
+    for (let i = 0; i < 3; i++) responses.push(...(await Promise.all([request(), request()])));
+    expect(responses).toContainEqual(expect.objectContaining(whole));
   }
 
-  const { nextCursor } = await countTags();
+  const { nextCursor } = await untilWhole(countTags);
   expect(await countTags(nextCursor)).toMatchObject({ complete: true, tags: [{ tag: 't1', count: 1250 }] });
   await links.update(codeOf(0), { tags: ['t1'] }, options);
+  expect(await untilWhole(countTags)).toMatchObject({ tags: [{ tag: 't1', count: 1251 }] });
   cost.wait(120_000);
-  expect(await countTags()).toMatchObject({ complete: false, linksRead: 1000 });
-  for (let i = 0; i < 3; i++) await countTags();
-  expect(await countTags()).toMatchObject({ complete: true, tags: [{ tag: 't1', count: 1251 }] });
+  expect(await search.summarize({ creatorId: 'ann' }, call())).toMatchObject({ complete: false });
+});
+
+test('many slow totals that take turns all become whole', async () => {
+  const { dependencies, add, cost, page } = setUp();
+  await add(times(1100, (i) => ({ code: codeOf(i) })));
+  const search = memorySearch(dependencies, 10);
+  cost.msPerRead = 700;
+  const pending = new Set(times(10, (i) => i + 1));
+  for (let round = 0; round < 3; round++)
+    for (const limit of pending) if ((await page(search, { limit, byClicks: true })).complete) pending.delete(limit);
+  expect([...pending]).toEqual([]);
 });
 
 test('the index fills a short page of an owner’s trash, unless search is disabled', async () => {

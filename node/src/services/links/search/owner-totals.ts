@@ -32,6 +32,8 @@ interface Tally {
   readonly add: (matches: readonly Match[]) => boolean;
   /** Returns undefined if the answer has exceeded its memory limit. */
   readonly result: (request: IndexRequest) => Partial<IndexResponse> | undefined;
+  /** Returns the number of different tags that have been counted. */
+  readonly tags?: () => number;
 }
 
 export interface OwnerScan {
@@ -39,6 +41,8 @@ export interface OwnerScan {
   /** Undefined before the first page. */
   position?: OwnerPosition | undefined;
   isDone: boolean;
+  /** True once the first page of a list of tags or creators has been returned. Only its later pages can then use the scan. */
+  isListed?: boolean;
   linksRead: number;
   /** Concurrent requests share the reading of a page, so that it is counted once. */
   reading?: Promise<boolean> | undefined;
@@ -116,6 +120,7 @@ function countingTags(): Tally {
         }
       return counts.size <= maxTags;
     },
+    tags: () => counts.size,
     result: (page) => {
       if (counts.size > maxTags) return undefined;
       const tags = [...counts.values()].filter((tag) => follows(page, tag));
@@ -151,6 +156,8 @@ async function scan(given: OwnerQuery & WithScans, tally: Tally): Promise<OwnerS
   const hasTime = (): boolean => remainingMs(source.clock, query.options) > 0;
   // All pages of tags come from the same counts.
   const key = JSON.stringify(request.type === 'links' ? request : { ...request, afterTag: undefined, limit: 0 });
+  const startsList = request.type !== 'links' && request.afterTag === undefined;
+  if (startsList && scans.find(key)?.isListed === true) scans.forget(key);
   const paused = scans.find(key);
   const state: OwnerScan = paused ?? { tally, isDone: false, linksRead: 0 };
   while (!state.isDone && hasTime()) {
@@ -161,6 +168,7 @@ async function scan(given: OwnerQuery & WithScans, tally: Tally): Promise<OwnerS
     if (!(await state.reading) && hasTime()) return undefined;
   }
   if (paused === undefined && !state.isDone && scans.find(key) === undefined) scans.keep(key, state);
+  if (startsList && state.isDone) state.isListed = true;
   return state;
 }
 

@@ -5,9 +5,12 @@ import type { Clock } from '../../../ports/clock.ts';
 
 /** A finished scan is kept too, because a report or a list of several pages needs its result more than once. */
 const keepMs = 120_000;
-const maxScans = 8;
+/** Limits memory. One screen needs several scans, and scans that evict each other in turn would never finish. */
+const maxItems = 400_000;
+/** A scan counts as the largest page of hits, plus its tags. */
+const itemsPerScan = 1000;
 
-export class PausedScans<Scan extends { readonly isDone: boolean }> {
+export class PausedScans<Scan extends { readonly isDone: boolean; readonly tally: { readonly tags?: () => number } }> {
   readonly #clock: Clock;
   /** The least recently used scan is first. */
   readonly #entries = new Map<string, { readonly scan: Scan; readonly untilMs: number }>();
@@ -27,6 +30,14 @@ export class PausedScans<Scan extends { readonly isDone: boolean }> {
   keep(key: string, scan: Scan): void {
     this.#entries.delete(key);
     this.#entries.set(key, { scan, untilMs: this.#clock.monotonicMs() + keepMs });
-    for (const oldest of [...this.#entries.keys()].slice(0, -maxScans)) this.#entries.delete(oldest);
+    let items = 0;
+    for (const [other, { scan: kept }] of [...this.#entries].reverse()) {
+      items += itemsPerScan + (kept.tally.tags?.() ?? 0);
+      if (items > maxItems) this.#entries.delete(other);
+    }
+  }
+
+  forget(key: string): void {
+    this.#entries.delete(key);
   }
 }
