@@ -109,7 +109,7 @@ test('the subrequests of a request share its deadline, and count once towards th
   const deadlineMs = api.clock.monotonicMs() + 5000;
   vi.spyOn(api.search, 'links').mockImplementation(async () => {
     vi.spyOn(api.clock, 'monotonicMs').mockReturnValue(deadlineMs - 1);
-    return { links: [], nextCursor: undefined, complete: true };
+    return { links: [], total: 0, nextCursor: undefined, complete: true };
   });
   const stats = vi.spyOn(api.clicks, 'stats');
   expect((await yourls({ action: 'stats' }, key)).status).toBe(200);

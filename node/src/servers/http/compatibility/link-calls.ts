@@ -82,6 +82,11 @@ async function ignoresCase(exchange: Exchange, domain: string): Promise<boolean>
   return domains.some(({ name, caseInsensitive }) => name === domain && caseInsensitive === true);
 }
 
+/** These APIs cannot mark a list as unfinished, and the same request continues the count. */
+export function stillCounting(): ServiceError {
+  return new ServiceError('unavailable', 'the links are still being counted; repeat the request');
+}
+
 /** @throws ServiceError invalid if more than `scanMaxLinks` would have to be read */
 export async function listLinks(
   exchange: Exchange,
@@ -98,7 +103,8 @@ export async function listLinks(
     const size = Math.max(1, Math.min((isSkipping ? start : end) - position, limits.listMaxLinks));
     const page = { cursor, limit: size, includeTotal: total === undefined, includeClicks: !isSkipping };
     const { value } = await exchange.call('searchLinks', { status: liveStatuses, ...search, ...page });
-    total ??= value.total ?? 0;
+    total ??= value.total;
+    if (total === undefined || value.linksRead !== undefined) throw stillCounting();
     if (Math.min(total, end) > scanMaxLinks)
       throw new ServiceError(
         'invalid',

@@ -166,6 +166,17 @@ test('a list that would read too many links is rejected instead of truncated', a
     expect(await shlink('GET', `/short-urls?${query}`)).toMatchObject(problem(400, 'invalid-data'));
 });
 
+test('a list is unavailable while the links of its owner are being counted', async () => {
+  const { api, shlink } = await startCompatibleApi();
+  const paused = { nextCursor: undefined, complete: false, linksRead: 1000 };
+  vi.spyOn(api.search, 'tags').mockResolvedValue({ ...paused, tags: [] });
+  vi.spyOn(api.search, 'links')
+    .mockResolvedValueOnce({ links: [], nextCursor: undefined, complete: true })
+    .mockResolvedValueOnce({ ...paused, links: [], total: 0 });
+  for (const path of ['/short-urls', '/short-urls?orderBy=visits-DESC', '/tags'])
+    expect((await shlink('GET', path)).status, path).toBe(503);
+});
+
 test('health needs no key, and follows readiness', async () => {
   const readiness = new SharedReadiness();
   const { send } = await startCompatibleApi({ readiness });

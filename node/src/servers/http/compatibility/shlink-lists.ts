@@ -6,7 +6,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { normalizeTag } from '@shortlink/common/links/link-attributes.ts';
 import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import type { Exchange, Output } from './exchange.ts';
-import { listLinks } from './link-calls.ts';
+import { listLinks, stillCounting } from './link-calls.ts';
 import type { CountedLink } from './link-calls.ts';
 import { domainOf, invalidField, shortUrlJson, visitsJson } from './shlink-fields.ts';
 
@@ -77,12 +77,14 @@ export async function listTags(exchange: Exchange, query: URLSearchParams, hasSt
   const compare = comparatorOf(valueOf(query, 'orderBy') ?? 'tag-ASC', tagKeys);
   const term = normalizeTag(query.get('searchTerm') ?? '');
   const request = { sort: hasStats ? 'clicks' : 'links', limit: limits.listMaxLinks } as const;
-  let { value } = await exchange.call('listTags', request);
-  const all = [...value.tags];
-  while (value.nextCursor !== undefined) {
-    ({ value } = await exchange.call('listTags', { ...request, cursor: value.nextCursor }));
+  const all: Output<'listTags'>['tags'][number][] = [];
+  let cursor: string | undefined;
+  do {
+    const { value } = await exchange.call('listTags', { ...request, cursor });
+    if (value.linksRead !== undefined) throw stillCounting();
     all.push(...value.tags);
-  }
+    cursor = value.nextCursor;
+  } while (cursor !== undefined);
   const tags = all.filter(({ tag }) => tag.includes(term)).toSorted(compare);
   const data = tags
     .slice(page.offset, page.offset + page.limit)
