@@ -158,8 +158,11 @@ export interface SearchIndex {
   countCreators(filter: TagFilter, limit: number, after?: TagCount): readonly CreatorCount[];
   /** Raises click totals, ignoring lower ones and links that are not in the index. */
   setClicks(totals: readonly LinkClicks[]): void;
-  /** Recomputes the clicks of each tag from the stored totals. */
-  sumTagClicks(): void;
+  /**
+   * Recomputes the clicks of each tag from the stored totals, in steps of `limit` links that start after the empty string.
+   * Returns the code after which to continue, or undefined once queries see the new sums.
+   */
+  sumTagClicks(afterCode: string, limit: number): string | undefined;
   /** Like `find`, but with the most clicked links first. */
   findByClicks(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[];
   /** Like `find`, but with the most recently clicked links first. */

@@ -8,16 +8,28 @@ export const upsertClicks = `
   INSERT INTO clicks SELECT code, create_revision, ?, 0, 0, 0 FROM links WHERE code = ? AND series_revision = ?
   ON CONFLICT DO UPDATE SET total = excluded.total + imported WHERE total < excluded.total + imported`;
 
+/** The sums of tags are collected in a temporary table, so that queries never see unfinished ones. */
+export const startTagSums = `
+  CREATE TEMP TABLE IF NOT EXISTS tag_sums (
+    creator TEXT, tag TEXT, status TEXT, total INTEGER NOT NULL, PRIMARY KEY (creator, tag, status)
+  ) WITHOUT ROWID;
+  DELETE FROM tag_sums`;
+
+export const lastClickedCode = 'SELECT code FROM clicks WHERE code > ? ORDER BY code LIMIT 1 OFFSET ? - 1';
+
 /**
  * Tags are stored comma-separated and contain no commas, so replacing the commas in the quoted text yields a JSON
  * array.
  */
-export const sumTagClicks = `
-  DELETE FROM tag_clicks;
-  INSERT INTO tag_clicks
-  SELECT creator, tag.value, status, sum(total)
+export const addTagSums = `
+  INSERT INTO tag_sums
+  SELECT creator, tag.value, status, total
   FROM clicks CROSS JOIN links USING (code, create_revision), json_each('[' || replace(json_quote(tags), ',', '","') || ']') AS tag
-  WHERE tags != '' GROUP BY creator, tag.value, status`;
+  WHERE clicks.code > ? AND clicks.code <= ? AND tags != ''
+  ON CONFLICT DO UPDATE SET total = total + excluded.total`;
+
+export const finishTagSums =
+  'DELETE FROM tag_clicks; INSERT INTO tag_clicks SELECT * FROM tag_sums; DELETE FROM tag_sums';
 
 /** A repeated import can replace the imported part of a link's total. */
 export const setImportedClicks = `

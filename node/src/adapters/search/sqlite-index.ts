@@ -24,10 +24,13 @@ import type {
   TagFilter,
 } from '../../ports/search-index.ts';
 import {
+  addTagSums,
   deleteClicks,
+  finishTagSums,
+  lastClickedCode,
   setImportedClicks,
   setLastClick,
-  sumTagClicks,
+  startTagSums,
   undatedClicks,
   upsertClicks,
 } from './click-statements.ts';
@@ -290,9 +293,14 @@ export class SqliteIndex implements SearchIndex {
     }
   }
 
-  sumTagClicks(): void {
+  sumTagClicks(afterCode: string, limit: number): string | undefined {
     if (!this.#db.isTransaction) this.#db.exec('BEGIN');
-    this.#db.exec(sumTagClicks);
+    if (afterCode === '') this.#db.exec(startTagSums);
+    const last = this.#sql(lastClickedCode).get(afterCode, limit);
+    const lastCode = last && codeOf(last);
+    this.#sql(addTagSums).run(afterCode, lastCode ?? afterAllCodes);
+    if (lastCode === undefined) this.#db.exec(finishTagSums);
+    return lastCode;
   }
 
   findByClicks(filter: LinkFilter, limit: number, after?: SearchHit): readonly SearchHit[] {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
+import { ManualClock, settle } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
+import { freshLink } from '../../../core/links/rows/link.ts';
 import { dateOf, storeDailySums } from '../../analytics/clicks/testing/recorded-daily-sums.ts';
 import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
 import { ClickRanking } from './click-ranking.ts';
@@ -16,7 +17,7 @@ async function rankingOf(links: number, by: RankingKind = 'clicks') {
     const link = { code: `${i % 2 === 0 ? 'a' : 'z'}${i}`, createRevision: 1, creatorId: 'ann' };
     await storeDailySums(shards, link, { [dateOf(shards.nowMs)]: { n: 1, 'h:0': 1 } });
   }
-  const index = new SqliteIndex(':memory:', 'test', 10);
+  const index = new SqliteIndex(':memory:', 'test', 10_000);
   onTestFinished(() => index.close());
   const onFailure = (error: unknown): never => expect.fail(String(error));
   const ranking = new ClickRanking({ ...dependencies, index, by, hasSpace: () => true, onFailure });
@@ -42,6 +43,26 @@ test.each([
   const sumTagClicks = vi.spyOn(index, 'sumTagClicks');
   expect(await ranking.refresh(1000)).toBe(true);
   expect(sumTagClicks).toHaveBeenCalledTimes(times);
+});
+
+test('queries run while the clicks of tags are summed, and see only finished sums', async () => {
+  const { time, index, ranking } = await rankingOf(0, 'tagClicks');
+  const fields = { url: 'https://example.com/', creatorId: 'ann', expiresAtMs: undefined, revision: 1 };
+  const links = Array.from({ length: 5001 }, (_, i) => ({
+    ...freshLink({ ...fields, code: `c${i}`, createdAtMs: i }),
+    tags: ['print'],
+    status: 'active' as const,
+  }));
+  index.update({ shard: 1, progress: { logIndex: 1, scanAfter: undefined }, links, removedCodes: [] });
+  for (const clicks of [1, 2]) {
+    index.setClicks(links.map(({ code }) => ({ code, createRevision: 1, clicks })));
+    const refreshed = ranking.refresh(1000);
+    await settle();
+    expect(index.rankTags({}, 1)).toMatchObject([{ clicks: (clicks - 1) * links.length }]);
+    await time.advance(0);
+    expect(await refreshed).toBe(true);
+    expect(index.rankTags({}, 1)).toMatchObject([{ clicks: clicks * links.length }]);
+  }
 });
 
 test('after each scan, pauses for ten times as long as the scan took', async () => {

@@ -39,6 +39,7 @@ const pauseFactor = 10;
 const limit = 1000;
 /** Each batch scans the segments again. */
 const linksPerDating = 10_000;
+const linksPerSum = 5000;
 const timeoutMs = 10_000;
 
 export class ClickRanking {
@@ -93,8 +94,19 @@ export class ClickRanking {
         }),
       );
     }
-    if (by === 'tagClicks') index.sumTagClicks();
+    if (by === 'tagClicks') return this.#sumTagClicks();
     return by !== 'lastClick' || this.#copyLastClicks();
+  }
+
+  /** Each step blocks the thread, so queries get a turn between two steps. */
+  async #sumTagClicks(): Promise<boolean> {
+    const { index, timers } = this.#dependencies;
+    for (let after: string | undefined = ''; !this.#isStopped;) {
+      after = index.sumTagClicks(after, linksPerSum);
+      if (after === undefined) return true;
+      await new Promise<void>((resolve) => void timers.after(0, resolve));
+    }
+    return false;
   }
 
   async #copyLastClicks(): Promise<boolean> {
