@@ -132,8 +132,11 @@ test('beyond search.maxLinks, old links are found by code, owner and tag, also t
   expect(exitCode).toBe(1);
   expect(out).toContain('tagged');
   expect(err).toMatch(/created up to \d{4}-.*the search index is full/);
-  const health = async (): Promise<string> => (await cli(cluster, 'info')).out;
-  await eventually('the health problem', async () =>
-    /SearchIndexFull on node0[^]*search\.maxLinks/.test(await health()),
-  );
+  const isReported = async (): Promise<boolean> =>
+    /SearchIndexFull on node0[^]*search\.maxLinks/.test((await cli(cluster, 'info')).out);
+  await eventually('the health problem', isReported);
+  await cluster.stop();
+  for (const node of cluster.nodes) node.start();
+  await cluster.ready();
+  await eventually('the health problem after a restart, without a search', isReported);
 });

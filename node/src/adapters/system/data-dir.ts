@@ -18,6 +18,8 @@ export interface DataDirPaths {
   readonly cache: string;
   /** The search index. It is rebuilt if it is missing. */
   readonly search: string;
+  /** Exists while the search index is full, so that a restarted node opens the index and reports that. */
+  readonly searchFullFile: string;
   /** The click index. It is rebuilt if it is missing. */
   readonly clickIndex: string;
   /** The directory to which a salvage writes the node's data if there is no object store. */
@@ -39,6 +41,7 @@ export function dataDirPaths(dataDir: string): DataDirPaths {
     chunks: join(dataDir, 'chunks'),
     cache: join(dataDir, 'cache'),
     search: join(dataDir, 'search'),
+    searchFullFile: join(dataDir, 'search', 'full'),
     clickIndex: join(dataDir, 'click-index'),
     salvage: join(dataDir, 'salvage'),
     pidFile: join(dataDir, 'pid'),

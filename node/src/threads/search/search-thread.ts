@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the thread that maintains and queries the search index.
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import { isUnusableIndex } from '../../adapters/search/index-errors.ts';
@@ -60,13 +60,21 @@ function onFailure(error: unknown, isDiscarded: boolean): void {
   logger.warn({ err: error }, 'the search index is unusable and will be rebuilt');
 }
 
+function markFull(isFull: boolean): void {
+  try {
+    if (!isFull) rmSync(paths.searchFullFile, { force: true });
+    else if (!existsSync(paths.searchFullFile)) writeFileSync(paths.searchFullFile, '');
+  } catch {
+    // Without the file, a restarted node reports the full index after its first search.
+  }
+}
+
 root.run(async () => {
   const { engine, shards } = connectShards(shares, root.data);
   const retention = retentionOf(config.links);
   const indexer = new Indexer({ ...retention, shards, clock: systemClock, timers: systemTimers, storage, onFailure });
   parts.defer(() => indexer.stop());
   const problems = new ProblemReporter('search', engine);
-  problems.watch(() => problemIf('SearchIndexFull', indexer.limitReached && limitTexts[indexer.limitReached]));
   parts.defer(() => problems.stop());
   const spaceCheck = setInterval(() => {
     if (!budget().mustGiveWay) return;
@@ -81,8 +89,17 @@ root.run(async () => {
   });
   // Serve queries only after the cluster map has arrived. Until then, the query that caused this thread to start stays
   // queued on the `queries` port.
-  void new Promise((resolve) => engine.onMap(resolve)).then(() =>
-    serveCalls({ query: indexer.query }, portChannel(queries), atOnce, { clock: systemClock, onError: root.fatal }),
-  );
+  void new Promise((resolve) => engine.onMap(resolve)).then(() => {
+    indexer.open();
+    problems.watch(() => {
+      const { limitReached } = indexer;
+      markFull(limitReached !== undefined);
+      return problemIf('SearchIndexFull', limitReached && limitTexts[limitReached]);
+    });
+    return serveCalls({ query: indexer.query }, portChannel(queries), atOnce, {
+      clock: systemClock,
+      onError: root.fatal,
+    });
+  });
   return () => {};
 });

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts the search thread on first use, so that an unused index costs no memory, CPU or disk space.
+// Starts the search thread on first use, so that an unused index costs no memory, CPU or disk space. A full index is
+// opened at once, because only the thread reports its health.
+import { existsSync } from 'node:fs';
 import { MessageChannel } from 'node:worker_threads';
 import { dataDirPaths, removeSearchIndex } from '../../adapters/system/data-dir.ts';
 import type { Config } from '../../config/options.ts';
@@ -27,6 +29,7 @@ export class SearchWorker {
     this.#spaceCheck = setInterval(() => {
       if (measureIndexBudget('search', config).mustGiveWay) removeSearchIndex(dataDirPaths(config.data.dir));
     }, spaceCheckMs).unref();
+    if (existsSync(dataDirPaths(config.data.dir).searchFullFile)) this.#endpoint = this.#start();
   }
 
   readonly query: SearchEndpoint = async (request, timeoutMs) => {

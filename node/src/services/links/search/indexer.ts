@@ -65,6 +65,11 @@ export class Indexer {
     return this.#limitReached;
   }
 
+  /** Opens the index and keeps it current. The first query also does so. */
+  open(): void {
+    if (!this.#isStopped) this.#write((open) => this.#followShards(open), this.#dependencies.shards.map());
+  }
+
   /** Deletes the index to release its disk space. If it was in use, a smaller one is built. */
   giveWay(): void {
     this.#reopen(() => this.#dependencies.storage.remove());
@@ -87,9 +92,7 @@ export class Indexer {
   }
 
   async #attempt(request: IndexRequest, waitMs: number, reading: ReadOptions): Promise<IndexResponse | undefined> {
-    const map = this.#dependencies.shards.map();
-    if (map === undefined || this.#isStopped) return undefined;
-    this.#write((open) => this.#followShards(open), map);
+    this.open();
     const open = this.#open;
     if (open === undefined) return undefined;
     const { index, runners } = open;
@@ -161,6 +164,7 @@ export class Indexer {
     const index = storage.open(
       `cluster ${map.clusterId}, ${historyMs} ms of history, retention ${keepExpiredMs}, original creation times`,
     );
+    this.#limitReached = index.limitReached;
     this.#scheduleCommit();
     return { index, runners: new Map() };
   }
