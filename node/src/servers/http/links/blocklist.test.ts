@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { connect } from '@shortlink/client';
+import type { Api } from '@shortlink/client';
 import { expect, onTestFinished, test } from 'vitest';
 import { startLoopback } from '../../../adapters/outbound/testing/loopback.ts';
 import { runCli } from '../../../cli/testing/fake-io.ts';
@@ -20,7 +21,7 @@ async function start() {
   return { api: connect({ nodes: [origin], token: adminToken }).api, origin, shards, list, cli, exported };
 }
 
-test('no write gives a link or a domain a listed destination', async () => {
+test('no create or edit gives a link or a domain a listed destination', async () => {
   const { api, list } = await start();
   await api.createLink({ body: { code: 'menu', url: good } });
   list('bad.example');
@@ -75,26 +76,37 @@ test('an export is the same with and without the list, unless its format would p
   expect(await exported('nginx')).toContain(`${good}missing`);
 });
 
-test('an administrator’s import keeps an existing link that the list stops, and so its code', async () => {
+test.each(['admin', 'member'] as const)('an import as %s keeps a listed link, and so its code', async (role) => {
   const { api, origin, list } = await start();
   list('bad.example');
-  const createdAt = '2020-01-01T00:00:00Z';
-  const links = [
-    { code: 'phish', url: bad, createdAt },
-    { code: 'over', removalReason: 'expired', expiredUrl: bad, createdAt },
-    { code: 'new', url: bad },
-  ] as const;
-  const { token } = await api.createApiKey({ body: { name: 'acme', role: 'member' } });
-  const rejected = await connect({ nodes: [origin], token }).api.importLinks({ body: { links } });
-  expect(rejected.results.map(({ status }) => status)).toEqual(['invalid', 'invalid', 'invalid']);
-  expect((await api.importLinks({ body: { links } })).results).toMatchObject([
+  const { token } = await api.createApiKey({ body: { name: 'acme', role } });
+  const importer = connect({ nodes: [origin], token }).api;
+  const statuses = async (...links: Api.ImportedLink[]): Promise<readonly string[]> =>
+    (await importer.importLinks({ body: { links, onConflict: 'update' } })).results.map(({ status }) => status);
+  const phish = { code: 'phish', url: bad };
+  expect((await importer.importLinks({ body: { links: [phish] } })).results).toMatchObject([
     { status: 'created', message: expect.stringContaining('the blocklist stops') },
-    { status: 'created' },
-    { status: 'invalid' },
   ]);
-  expect(await api.explainUrl({ url: 'go.example/phish' })).toMatchObject({ reason: 'blocklisted' });
+  const over = { code: 'over', removalReason: 'expired', expiredUrl: bad } as const;
+  const alias = { code: 'alias', url: 'alias-of:phish' };
+  const menu = { code: 'menu', url: good, disabled: true };
+  expect(await statuses(phish, over, alias, menu)).toEqual(['exists', 'created', 'created', 'created']);
+  expect(await statuses({ ...menu, url: bad, disabled: false }, { url: bad })).toEqual(['updated', 'invalid']);
+  await expect(api.createLink({ body: { code: 'phish', url: good } })).rejects.toMatchObject({ status: 409 });
+  for (const code of ['phish', 'over', 'menu'])
+    expect(await api.explainUrl({ url: `go.example/${code}` }), code).not.toHaveProperty('location');
   list('other.example');
   expect(await api.explainUrl({ url: 'go.example/phish' })).toMatchObject({ location: bad });
+});
+
+test('an import rejects a listed host that is also banned, and a deleted row then reserves the code', async () => {
+  const { api, list } = await start();
+  list('bad.example');
+  await api.putBan({ kind: 'host', value: 'bad.example' });
+  const row = { code: 'phish', url: bad };
+  expect((await api.importLinks({ body: { links: [row] } })).results).toMatchObject([{ status: 'invalid' }]);
+  await api.importLinks({ body: { links: [{ ...row, removalReason: 'deleted' }] } });
+  await expect(api.createLink({ body: { code: 'phish', url: good } })).rejects.toMatchObject({ status: 409 });
 });
 
 test('a link check stops at a redirect to a listed host, and skips a listed link', async () => {

@@ -38,12 +38,12 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
   return async (links, options) => {
     if (options.keepEdits === true && options.onConflict !== 'update')
       throw new ServiceError('invalid', 'keepEdits requires onConflict update', { field: 'keepEdits' });
-    const forExisting = options.isAdmin === true ? withoutBlocklist(context) : context;
+    const lenient = withoutBlocklist(context);
     const checked = links.map((link): Row => {
       if (link.blocked === true && options.isAdmin !== true)
         return { status: 'invalid', message: 'the link is blocked, so only an administrator can import it' };
       try {
-        const candidate = candidateOf(existedBefore(link) ? forExisting : context, link, options);
+        const candidate = candidateOf(link.code === undefined ? context : lenient, link, options);
         return candidate ?? { status: 'skipped', message: 'the link has expired, and has no code' };
       } catch (error) {
         const { message, field, reason } = asServiceError(error);
@@ -53,12 +53,15 @@ export function newImportLinks(dependencies: CreateContext & FinderDependencies)
         return { status: 'invalid', message, field, reason };
       }
     });
-    return importRows(context, withoutSuperseded(await inKnownDomains(context, checked, options)), options, 1);
+    return importRows(lenient, withoutSuperseded(await inKnownDomains(context, checked, options)), options, 1);
   };
 }
 
-/** Rejecting an existing link would free its code for another link. The blocklist stops its visits instead. */
-function withoutBlocklist(context: CreateContext): CreateContext {
+/**
+ * Rejecting a row would leave its code, which may be in print, free for another link. The blocklist stops the link's
+ * visits instead, so the caller gains only a code, which a deleted row would also reserve.
+ */
+function withoutBlocklist(context: ReuseContext): ReuseContext {
   const { policy } = context;
   const { allowed = [], blocked = [], banned, blocklist } = policy.destinations.hostLists ?? {};
   if (blocklist?.table === undefined) return context;
