@@ -34,6 +34,15 @@ describe('a deleted row', () => {
     for (const code of ['a', 'b', 'c']) expect((await get(code)).status).toBe(200);
   });
 
+  test('is not blamed on a user when its row is live again, and --overwrite-edits restores its link', async () => {
+    const { report, get } = await start();
+    for (const row of [live('a'), deleted('a')]) await report(file(row), update);
+    const message = 'the link was deleted by a user or an earlier import, so it stays in the trash';
+    expect(await report(file(live('a')), update)).toMatchObject({ conflict: 1, rows: [{ message }] });
+    expect(await report(file(live('a')), update, '--overwrite-edits')).toMatchObject({ restored: 1 });
+    expect((await get('a')).status).toBe(200);
+  });
+
   test('leaves its code to a live row of the same request', async () => {
     const { request } = await start();
     const links = [

@@ -36,7 +36,9 @@ export function otherLinkReason({ given }: Candidate, link: Link, keepEdits: boo
 /** Returns the change that an update with this row would undo, if any. */
 export function localEditOf(row: Candidate, link: Link, removal: DeadReason | undefined): LocalEdit | undefined {
   const { given } = row;
-  if (removal === 'deleted') return { message: 'the link was deleted here', takesTotal: false };
+  // A deletion does not record whether an import made it.
+  if (removal === 'deleted')
+    return { message: 'the link was deleted by a user or an earlier import', takesTotal: false };
   if (isCurrentVersion(given, link)) return undefined;
   const isSame = hasSameCreation(given, link);
   if (!wasImported(link) && given.source?.isExport !== true)
