@@ -114,10 +114,10 @@ async function untilFolded(node: TestNode): Promise<void> {
 
 async function untilIndexed(node: TestNode): Promise<void> {
   const isSet = async (name: string): Promise<boolean> => (await gauge(node, `shortlink_node_${name}`)) > 0;
-  // A report starts each index.
+  // A report starts each index. The click index needs one of many links.
   await request(node, { tag: 'part-0' });
   await eventually('the search index', async () => isSet('search_index_complete'), waitMs);
-  await request(node, { tag: 'part-0' });
+  await request(node, { tag: 'mailing' });
   await eventually('the click index', async () => isSet('click_index_ready'), waitMs);
 }
 
