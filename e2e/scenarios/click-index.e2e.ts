@@ -65,12 +65,10 @@ test('a full index appears in info, and reports stay exact', async () => {
   const links = Array.from({ length: 200 }, (_, i) => ({ code: `a${i}`, url: 'https://example.com/', tags: ['red'] }));
   await api.createLinks({ body: { links } });
   await api.importClicks({ body: { code: 'a1', visits: [{ at: new Date().toISOString(), count: 5 }] } });
-  await eventually('the health problem', async () => {
-    await api.getClicks({ tag: 'red' });
-    return /ClickIndexFull on node0[^]*clicks\.indexBytes/.test((await cli(cluster, 'info')).out);
-  });
-  await eventually('an exact report', async () => {
-    const { period, caveats } = await api.getClicks({ tag: 'red' });
-    return period.clicks === 5 && caveats?.length === 0;
-  });
+  // The first requests can fail while the node starts its threads.
+  const polling = { timeout: 90_000, interval: 500 };
+  const report = async () => api.getClicks({ tag: 'red' });
+  await expect.poll(report, polling).toMatchObject({ period: { clicks: 5 }, caveats: [] });
+  const info = async (): Promise<string> => report().then(async () => (await cli(cluster, 'info')).out);
+  await expect.poll(info, polling).toMatch(/ClickIndexFull on node0[^]*clicks\.indexBytes/);
 });
