@@ -197,7 +197,7 @@ test.each([
   },
 );
 
-test('the receiver is told if the events of a held link expire', async () => {
+test('the receiver is notified if the events of a held link expire', async () => {
   failLink('a', 500);
   await hook.change('a');
   await node.poll();
