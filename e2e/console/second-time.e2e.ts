@@ -61,6 +61,25 @@ test('one selection gets tags and a campaign, and both are undone', async () => 
   expect(await stored()).toEqual([`${url} many`]);
 });
 
+test('a link that is deleted or transferred on its own page leaves the selection', async () => {
+  const links = ['stays', 'deleted', 'moved'].map((code) => ({ url, code, tags: ['trio'] }));
+  await site.api.createLinks({ body: { links } });
+  const page = await open('/?tag=trio');
+  await expectText(page, '1–3 of 3');
+  await field(page, 'Select all').check();
+  await page.goto('console/#/links/deleted');
+  await choose(page, 'More actions', 'Delete');
+  await expectText(page, 'Deleted /deleted');
+  await page.goto('console/#/links/moved');
+  await choose(page, 'More actions', 'Transfer');
+  await field(page, 'New owner').selectOption('Another creator ID…');
+  await field(page, 'New owner: creator ID').fill('shop');
+  await page.keyboard.press('Enter');
+  await expectText(page, 'Transferred /moved');
+  await page.goto('console/#/?tag=trio');
+  await expectText(page, '1 selected');
+});
+
 test('Undo keeps a password that was changed later', async () => {
   await site.api.createLink({ body: { url, code: 'locked', password: 'the first one' } });
   const page = await open('/?q=locked');

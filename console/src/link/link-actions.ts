@@ -8,6 +8,7 @@ import { runSteps, undoAction } from '../jobs/run-steps.ts';
 import type { Step, StepOptions } from '../jobs/run-steps.ts';
 import { appliedUpdate, nextVersion } from '../jobs/unknown-outcomes.ts';
 import { api, hasStatus, warningApi } from '../state/api.ts';
+import { departedLink } from '../state/departed-link.ts';
 import { nodeSettings } from '../state/node-settings.ts';
 import { errorText } from '../text/error-text.ts';
 import { plural } from '../text/format.ts';
@@ -44,6 +45,7 @@ export async function deleteLinks(links: readonly ShownLink[]): Promise<void> {
       phase: -restorePhase(link),
       run: async (warn) => {
         await warningApi(warn).deleteLink(asShown(link));
+        departedLink.set(link.code);
         return revertStep(link);
       },
       findRevert: async () => ((await nextVersion(link))?.action === 'deleted' ? revertStep(link) : undefined),

@@ -78,7 +78,7 @@ export function LinkRow({ link, selection, domains }: RowProps & { readonly doma
           </time>
         )}
       </span>
-      <RowActions link={link} selection={selection} />
+      <RowActions link={link} />
     </li>
   );
 }
@@ -130,7 +130,7 @@ function Owner({ id }: { readonly id: string }): VNode {
   );
 }
 
-function RowActions({ link, selection }: RowProps): VNode {
+function RowActions({ link }: Pick<RowProps, 'link'>): VNode {
   const { code, disabled, blocked } = link;
   const [dialog, setDialog] = useState<VNode>();
   const close = (): void => setDialog(undefined);
@@ -141,10 +141,6 @@ function RowActions({ link, selection }: RowProps): VNode {
   const copy = async (): Promise<void> => {
     await copyOrThrow(shortUrl(code));
     showToast({ text: `Copied ${shortUrl(code)}` });
-  };
-  const remove = async (): Promise<void> => {
-    selection.set([link], false);
-    await deleteLinks([link]);
   };
   return (
     <div class="row-actions">
@@ -168,7 +164,7 @@ function RowActions({ link, selection }: RowProps): VNode {
             icon: disabled ? 'check' : 'block',
             onSelect: async () => setDisabled([link], !disabled),
           },
-          mayEdit && { label: 'Delete', icon: 'trash', isDangerous: true, onSelect: remove },
+          mayEdit && { label: 'Delete', icon: 'trash', isDangerous: true, onSelect: async () => deleteLinks([link]) },
         ]}
       />
       {dialog}

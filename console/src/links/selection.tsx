@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { ShownLink } from '../link/link-actions.ts';
 import { statusOf } from '../link/link-state.ts';
 import { changedLink } from '../state/api.ts';
+import { departedLink } from '../state/departed-link.ts';
 import { Store, useStore } from '../state/store.ts';
 import { formatNumber } from '../text/format.ts';
 import { linkName } from '../text/link-name.ts';
@@ -45,6 +46,7 @@ changedLink.subscribe((link) => {
   if (selected.unusedSince === undefined) links.set(link.code, { ...link, status: statusOf(link) });
   else links.delete(link.code);
 });
+departedLink.subscribe((code) => current.value.links.delete(code));
 
 export function useSelection(key: string, shown: Keyed<readonly Link[]> | undefined): Selection {
   const state = useStore(current);

@@ -8,6 +8,7 @@ import { LinkExamples } from '../jobs/preview.tsx';
 import { runSteps } from '../jobs/run-steps.ts';
 import type { Step } from '../jobs/run-steps.ts';
 import { api } from '../state/api.ts';
+import { departedLink } from '../state/departed-link.ts';
 import { useOwnerNames } from '../state/owner-names.ts';
 import { session } from '../state/session.ts';
 import { plural } from '../text/format.ts';
@@ -64,6 +65,7 @@ export function TransferDialog({ links, onStart, onClose, children }: TransferDi
 function transferStep(code: string, from: string, to: string, typed: string): Step {
   const run: Step['run'] = async (warn) => {
     const { warnings, undo } = await transferWithUndo(api, code, from, recipientName(typed, to));
+    departedLink.set(code);
     for (const warning of warnings) warn?.(warning);
     return { code, run: undo };
   };
