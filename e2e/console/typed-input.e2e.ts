@@ -47,6 +47,19 @@ test('a time without a date is today’s, and half a date stops the form, also f
   await expect.poll(async () => field(page, 'Expires at').inputValue()).toBe('');
 });
 
+test('Never and Discard erase half a date', async () => {
+  await site.api.createLink({ body: { url, code: 'halved' } });
+  const page = await open('/links/halved?tab=settings');
+  for (const name of ['Never expire', 'Discard']) {
+    await field(page, 'Title').fill('Draft');
+    await field(page, 'Expires').pressSequentially('12');
+    await press(page, name);
+    await field(page, 'Title').fill(name);
+    await press(page, 'Save changes');
+    await expect.poll(async () => (await site.api.getLink({ code: 'halved' })).title).toBe(name);
+  }
+});
+
 test('a typed code is kept for the one URL of a message, and is rejected for several', async () => {
   const page = await open('/');
   await field(page, 'Custom code').fill('menu');
@@ -77,6 +90,16 @@ test('a webhook needs the owner that it is limited to', async () => {
     await page.getByRole('alert').getByText(error).waitFor();
   }
   expect((await site.api.listWebhooks()).webhooks).toEqual([]);
+});
+
+test('the form of a webhook says that a new URL needs the Authorization header again', async () => {
+  const receiver = `${site.cluster.node(0).redirect}/hook`;
+  await site.api.createWebhook({ body: { url: receiver, types: ['link.purged'], authorization: 'Bearer token' } });
+  const page = await open('/webhooks');
+  await choose(page, `Actions for ${receiver}`, 'Edit');
+  await expectText(page, 'Leave it empty to keep the current header');
+  await field(page, 'Receiver URL').fill(`${receiver}/moved`);
+  await expectText(page, 'enter the header again, or remove it');
 });
 
 test('a color that is none stops a save and a download', async () => {

@@ -5,6 +5,7 @@ import { useQuery } from '../state/use-query.ts';
 import { plural, toLocalInput } from '../text/format.ts';
 import { DateTimeField } from '../ui/date-time-field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
+import { clearUnfinished } from '../ui/unfinished-input.ts';
 
 const endOfDay = '23:59';
 const presetHours = { '1 hour': 1, '1 day': 24, '7 days': 7 * 24, '30 days': 30 * 24 };
@@ -19,6 +20,10 @@ export function suggestedExpiry(): string {
 
 /** A date without a time lasts until the end of that day. */
 export function ExpiryField(field: FieldProps): VNode {
+  const remove = ({ currentTarget }: { readonly currentTarget: HTMLButtonElement }): void => {
+    clearUnfinished(currentTarget.closest('.field'));
+    field.onChange('');
+  };
   return (
     <DateTimeField {...field} defaultTime={endOfDay}>
       {!field.readOnly && (
@@ -33,7 +38,7 @@ export function ExpiryField(field: FieldProps): VNode {
               {text}
             </button>
           ))}
-          <button type="button" aria-label="Never expire" onClick={() => field.onChange('')}>
+          <button type="button" aria-label="Never expire" onClick={remove}>
             Never
           </button>
         </div>

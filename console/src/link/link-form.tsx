@@ -13,6 +13,7 @@ import { Disclosure } from '../ui/disclosure.tsx';
 import { Field } from '../ui/field.tsx';
 import type { FieldProps } from '../ui/field.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
+import { clearUnfinished } from '../ui/unfinished-input.ts';
 import { AttributeFields } from './attribute-fields.tsx';
 import { destinationFields, hasUntaggedDestination, withTypedCampaign, withUrl } from './campaign.ts';
 import { CampaignChips } from './destination.tsx';
@@ -101,6 +102,10 @@ export function LinkForm({ link, isEditable }: { readonly link: Api.Link; readon
   const tagAll = (): void => updateEdits(code, (all) => ({ ...all, utm: { from: saved.utm, to: saved.utm } }));
   const isUntagged = hasUntaggedDestination(current) && !destinationFields.some((field) => field in edits);
   const presets = usePresets();
+  const discard = (): void => {
+    clearUnfinished(form.current);
+    updateEdits(code, () => ({}));
+  };
   return (
     <form class="stack link-form" ref={form} onSubmit={submit}>
       {isUntagged && (
@@ -115,6 +120,9 @@ export function LinkForm({ link, isEditable }: { readonly link: Api.Link; readon
       <OptionFields bind={bind} code={code} link={current} />
       {isDirty && (
         <SaveBar code={code} saved={saved} draft={draft} error={errors.general}>
+          <Button variant="quiet" onClick={discard}>
+            Discard
+          </Button>
           <Button variant="primary" disabled={!isEditable || conflicts.length > 0} isBusy={isBusy}>
             Save changes
           </Button>
@@ -162,8 +170,8 @@ interface SaveBarProps {
   readonly saved: Draft;
   readonly draft: Draft;
   readonly error: unknown;
-  /** The button that saves. */
-  readonly children: VNode;
+  /** The buttons that discard and save. */
+  readonly children: readonly VNode[];
 }
 
 function SaveBar({ code, saved, draft, error, children }: SaveBarProps): VNode {
@@ -178,9 +186,6 @@ function SaveBar({ code, saved, draft, error, children }: SaveBarProps): VNode {
         <p class={removed ? 'grow caution' : 'grow muted'} role="status">
           {removed ? `Saving removes ${removed}.` : 'Unsaved changes'}
         </p>
-        <Button variant="quiet" onClick={() => updateEdits(code, () => ({}))}>
-          Discard
-        </Button>
         {children}
       </div>
     </div>

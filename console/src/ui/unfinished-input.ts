@@ -16,3 +16,8 @@ export function revealInvalidFields(): void {
 export function checkFields(element: Element | null | undefined): boolean {
   return element?.querySelector<HTMLInputElement>(':is(input, textarea, select):invalid')?.reportValidity() ?? true;
 }
+
+/** Erases the text that is not yet a value. Its field is already empty for the form, so resetting the value would keep it. */
+export function clearUnfinished(element: Element | null): void {
+  for (const input of element?.querySelectorAll('input') ?? []) if (input.validity.badInput) input.value = '';
+}

@@ -90,7 +90,12 @@ export function WebhookDialog({ webhook, onCreated, onClose }: WebhookProps): VN
         value={owner}
         onChange={setOwner}
       />
-      <HeaderField isSet={webhook?.hasAuthorization === true} value={header} onChange={setHeader} />
+      <HeaderField
+        isSet={webhook?.hasAuthorization === true}
+        isUrlChanged={url !== webhook?.url}
+        value={header}
+        onChange={setHeader}
+      />
       <fieldset class="choices event-types">
         <legend>Events</legend>
         {eventTypes.map((type) => (
@@ -109,18 +114,22 @@ export function WebhookDialog({ webhook, onCreated, onClose }: WebhookProps): VN
 
 interface HeaderProps {
   readonly isSet: boolean;
+  readonly isUrlChanged: boolean;
   /** Null removes the header, and an empty text keeps it. */
   readonly value: string | null;
   readonly onChange: (value: string | null) => void;
 }
 
 /** It is not a password field, because a browser would fill that with the token of this console. */
-function HeaderField({ isSet, value, onChange }: HeaderProps): VNode {
+function HeaderField({ isSet, isUrlChanged, value, onChange }: HeaderProps): VNode {
+  const editHint = isUrlChanged
+    ? 'The URL has changed, so enter the header again, or remove it.'
+    : 'Leave it empty to keep the current header.';
   return (
     <>
       <Field
         label="Authorization header"
-        hint={isSet ? 'Leave it empty to keep the current header.' : 'Optional. It cannot be shown again.'}
+        hint={isSet ? editHint : 'Optional. It cannot be shown again.'}
         placeholder="Bearer TOKEN"
         readOnly={value === null}
         value={value ?? ''}
