@@ -38,7 +38,9 @@ test('an expired link in the cold tier can be listed, exported and revived, and 
   await site.api.uploadShards();
   await create('running', { tags: ['spring'] });
   await eventually('the link to expire', async () => (await count('spring', 'expired')) === 1);
-  expect((await site.api.listChunks()).shards.some(({ chunks }) => chunks.length > 0)).toBe(true);
+  await eventually('the upload', async () =>
+    (await site.api.listChunks()).shards.some(({ chunks }) => chunks.length > 0),
+  );
   const page = await site.open('/?tag=spring');
   await expectCodes(page, ['running', 'sale']);
   await field(page, 'Status').selectOption('Expired');
