@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the billing queries of docs/audit-log.md against a customer who tries to lower their bill.
+// Runs the billing queries of docs/own-product.md against a customer who tries to lower their bill.
 import { readFileSync } from 'node:fs';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
@@ -12,7 +12,7 @@ import { person, recordVisits } from '../../../services/analytics/clicks/testing
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { runCli } from '../../testing/fake-io.ts';
 
-const guide = readFileSync(new URL('../../../../../docs/audit-log.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../../../../docs/own-product.md', import.meta.url), 'utf8');
 const options = { deadlineMs: Infinity };
 const url = 'https://example.com/';
 // The clicks of the link `acme` are stored next to those of the owner with that ID.
@@ -27,7 +27,8 @@ async function start() {
   for (const code of codes) await customer.createLink({ body: { code, url, tags: [code] } });
   const run = async (prefix: string): Promise<string> => {
     const line = defined(new RegExp(`^shortlink (${prefix}.*?) \\|`, 'm').exec(guide)?.[1], 'the command');
-    const result = await runCli(line.split(' '), { SHORTLINK_API: node.origin, SHORTLINK_TOKEN: adminToken });
+    const args = line.replace('$MONTH', '2030-01').replaceAll('"', '').split(' ');
+    const result = await runCli(args, { SHORTLINK_API: node.origin, SHORTLINK_TOKEN: adminToken });
     expect(result.exitCode, result.err).toBe(0);
     return result.out;
   };
