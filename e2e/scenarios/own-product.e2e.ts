@@ -11,6 +11,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { Processes } from '../../bench/src/machine/processes.ts';
 import { startPostgres } from '../../bench/src/postgres/postgres-server.ts';
+import { startLoopback } from '../../node/src/adapters/outbound/testing/loopback.ts';
 import { root, shortlink } from '../harness/program.ts';
 import { TestCluster } from '../harness/test-cluster.ts';
 import { userAgents } from '../harness/user-agents.ts';
@@ -53,6 +54,7 @@ async function start(postgresHost: string) {
     `auth.adminTokenFile=${token}`,
     'links.publicUrl=https://go.example',
     `links.blocklistFile=${blocklist}`,
+    'webhooks.allowedNetworks=127.0.0.1',
   ];
   const cluster = await TestCluster.start({ nodes: 1, set });
   onTestFinished(async () => cluster[Symbol.asyncDispose]());
@@ -139,7 +141,11 @@ test('the guide serves a customer from onboarding to erasure', { timeout: 400_00
     /404.*on the blocklist, as login\.bad\.example.*invoice@go\.acme\.example/s,
   );
 
+  const receiver = await startLoopback(() => 204);
+  for (const creatorId of ['acme', 'globex']) await api.createWebhook({ body: { url: receiver.origin, creatorId } });
   await shell(...blocksOf('Erase'));
+  expect((await api.listWebhooks()).webhooks).toMatchObject([{ creatorId: 'globex' }]);
+  expect(await shell('shortlink events --output ndjson | jq .actor')).not.toContain('acme');
   await api.createLink({ body: { code: 'menu', url: 'https://example.com/' } });
   await expect.poll(async () => acme('menu'), patience).toBe('404');
   await expect(customer.searchLinks({})).rejects.toMatchObject({ status: 401 });
