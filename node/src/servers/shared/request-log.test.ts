@@ -109,9 +109,11 @@ test('gRPC calls that are rejected before their handler are counted, and the CLI
   expect(await call(apiToken)).toMatchObject({ reason: expect.stringContaining('(request ID mine)') });
   expect(counts).toEqual([
     'api_requests_total grpc clientError',
+    'link_creates_total clientError',
     'request_errors_total grpc unauthenticated',
     'memory_rejections_total deadline',
     'api_requests_total grpc serverError',
+    'link_creates_total serverError',
     'request_errors_total grpc overloaded',
   ]);
   expect(lines).toMatchObject([{ requestId: 'mine', caller: 'app', memoryWaitMs: expect.any(Number) }]);
