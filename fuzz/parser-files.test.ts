@@ -25,6 +25,7 @@ const exempt: Readonly<Record<string, string>> = {
   'node/src/engine/cluster/volume.ts': ownState,
   'node/src/engine/host/departure.ts': ownState,
   'node/src/engine/machines/meta-machine.ts': byEngine,
+  'node/src/engine/recovery/restore/erased-records.ts': 'ignores a JSON record unless it has the expected shape',
   'node/src/engine/recovery/restore/inherited-settings.ts': 'ignores a JSON record unless it has the expected shape',
   'node/src/engine/recovery/restore/missing-ids.ts': 'ignores a JSON record unless it has the expected shape',
   'node/src/engine/recovery/restore/withdrawn-access.ts': 'ignores a JSON record unless it has the expected shape',

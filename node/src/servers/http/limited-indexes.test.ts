@@ -196,40 +196,49 @@ function saysIncomplete(answer: Json): boolean {
   return answer['complete'] === false || answer['status'] === 503 || omissions.some((one) => caveats.includes(one));
 }
 
-test.each([
+const cases = [
   ['all owners', 3, newestLevel, undefined],
   ['one owner', 8, newestLevel, 'ann'],
   // This index also lacks removed links.
   ['one owner', 3, minimumLevel, 'ann'],
-])('the answers for %s are the same with room for %i links, at level %i', async (_, maxLinks, level, creatorId) => {
-  const { whole, limited } = await startNodes(level, maxLinks);
-  const requests = requestsOf(creatorId, await fill(whole));
-  const uses = (['links', 'summarize', 'tags', 'creators', 'codesOfEach', 'similarCodes', 'aliasesOf'] as const).map(
-    (method) => vi.spyOn(whole.search, method),
-  );
-  const succeeded = new Set<string>();
-  const incomplete = new Set<string>();
-  for (const request of requests) {
-    const { id } = request;
-    for (const spy of uses) spy.mockClear();
-    const expected = await answerOf(whole, request);
-    // An answer that needs no index cannot depend on its size, but may depend on the node or the time.
-    if (uses.every((spy) => spy.mock.calls.length === 0) && !id.includes('Clicks')) continue;
-    if (expected['status'] === 200) succeeded.add(id);
-    const answer = await answerOf(limited, request);
-    if (mayBeIncomplete.has(id) && creatorId === undefined && saysIncomplete(answer)) incomplete.add(id);
-    else expect.soft(answer, JSON.stringify(request)).toEqual(expected);
-  }
-  expect(incomplete.has('searchLinks')).toBe(creatorId === undefined);
-  const reads = ['searchLinks', 'listTags', 'getClicks', creatorId ? 'readSharedReport' : 'listCreators'];
-  expect([...succeeded]).toEqual(expect.arrayContaining([...reads, ...unordered]));
-  // The loop compares only operations that use an index.
-  const explanation = {
-    id: 'explainUrl',
-    method: 'GET',
-    path: '/api/v1/links:explain',
-    query: { url: 'go.example.com/a2' },
-  };
-  expect(await answerOf(limited, explanation)).toMatchObject({ reason: 'deleted', code: 'a2', creatorId: 'ann' });
-  expect([...whole.errors, ...limited.errors]).toEqual([]);
-});
+] as const;
+
+// Each case takes about ten seconds of CPU time.
+const options = { timeout: 120_000 };
+
+test.each(cases)(
+  '%s: the answers are the same with room for %i links, at level %i',
+  options,
+  async (_, maxLinks, level, creatorId) => {
+    const { whole, limited } = await startNodes(level, maxLinks);
+    const requests = requestsOf(creatorId, await fill(whole));
+    const uses = (['links', 'summarize', 'tags', 'creators', 'codesOfEach', 'similarCodes', 'aliasesOf'] as const).map(
+      (method) => vi.spyOn(whole.search, method),
+    );
+    const succeeded = new Set<string>();
+    const incomplete = new Set<string>();
+    for (const request of requests) {
+      const { id } = request;
+      for (const spy of uses) spy.mockClear();
+      const expected = await answerOf(whole, request);
+      // An answer that needs no index cannot depend on its size, but may depend on the node or the time.
+      if (uses.every((spy) => spy.mock.calls.length === 0) && !id.includes('Clicks')) continue;
+      if (expected['status'] === 200) succeeded.add(id);
+      const answer = await answerOf(limited, request);
+      if (mayBeIncomplete.has(id) && creatorId === undefined && saysIncomplete(answer)) incomplete.add(id);
+      else expect.soft(answer, JSON.stringify(request)).toEqual(expected);
+    }
+    expect(incomplete.has('searchLinks')).toBe(creatorId === undefined);
+    const reads = ['searchLinks', 'listTags', 'getClicks', creatorId ? 'readSharedReport' : 'listCreators'];
+    expect([...succeeded]).toEqual(expect.arrayContaining([...reads, ...unordered]));
+    // The loop compares only operations that use an index.
+    const explanation = {
+      id: 'explainUrl',
+      method: 'GET',
+      path: '/api/v1/links:explain',
+      query: { url: 'go.example.com/a2' },
+    };
+    expect(await answerOf(limited, explanation)).toMatchObject({ reason: 'deleted', code: 'a2', creatorId: 'ann' });
+    expect([...whole.errors, ...limited.errors]).toEqual([]);
+  },
+);
