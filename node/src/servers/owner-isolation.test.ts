@@ -92,6 +92,7 @@ async function start(owner: string) {
     source: ['direct'],
     q: ['example'],
     url: ['https://example.com/'],
+    host: ['example.com'],
     domain: ['default'],
     cursor: cursors.flat(),
     timeZone: ['Asia/Tokyo'],

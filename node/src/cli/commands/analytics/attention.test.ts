@@ -30,7 +30,11 @@ test('every printed fix is a command that removes its entry', async () => {
   node.shards.nowMs += 2000;
   for (const path of [...Object.keys(links), '-menu', '--help', 'intended']) await visit(path, 3);
   expect((await run('link activity old')).out).toMatch(/2030-03-15 +expired +3/);
-  expect((await run('link search --unused-since 2030-01-01 --omit-new=false menu')).out).toMatch(/last click.*\nmenu/i);
+  const unused = async (code: string) =>
+    (await run(`link search --unused-since 2030-01-01 --omit-new=false ${code}`)).out;
+  expect(await unused('page')).toMatch(/last click.*\npage/i);
+  // Its misprint has visitors.
+  expect(await unused('menu')).not.toContain('menu');
   const unknownKind = await run('attention dismiss other intended');
   expect(unknownKind).toMatchObject({ exitCode: 2, err: expect.stringContaining('but is "other"') });
   await run('attention dismiss unknownCode intended');
