@@ -99,6 +99,7 @@ test('an Authorization header is sent only to the URL for which it was set, and 
     `update ${id} --authorization-file ${headerFile('Bearer hidden-3\r\nHost: other')}`,
     `update ${id} --authorization-file ${headerFile('hidden'.repeat(200))}`,
     `update ${id} --authorization-file hidden-4`,
+    `update ${id} --authorization-file ${headerFile('Authorization: Bearer hidden-5')}`,
     `update ${id} --url ${receiver.origin}/b --authorization-file ${second}`,
     `update ${id} --url ${receiver.origin}/c --no-authorization`,
   ];
@@ -110,7 +111,7 @@ test('an Authorization header is sent only to the URL for which it was set, and 
     const request = receiver.requests.at(-1);
     results.push(`${exitCode} ${request?.path} ${request?.headers.authorization}`);
   }
-  const unchanged = [0, 0, 2, 2, 2, 2].map((exitCode) => `${exitCode} /a Bearer hidden-1`);
+  const unchanged = [0, 0, 2, 2, 2, 2, 2].map((exitCode) => `${exitCode} /a Bearer hidden-1`);
   expect(results).toEqual([...unchanged, '0 /b Bearer hidden-2', '0 /c undefined']);
   expect(outputs.join()).not.toContain('hidden');
 });

@@ -34,6 +34,8 @@ export function checkAuthorization({ shards }: WebhookTools, { url, authorizatio
     const message = `the Authorization header must be 1 to ${authorizationMaxBytes} printable ASCII characters, without a space at either end`;
     throw new ServiceError('invalid', message, { field });
   }
+  if (/^authorization ?:/i.test(authorization))
+    throw new ServiceError('invalid', 'specify only the value of the header, without "Authorization:"', { field });
   // The record of all webhooks has room for this much.
   if (JSON.stringify(url + authorization).length - 2 > urlMaxBytes + authorizationMaxBytes) {
     const message = `the URL and the Authorization header must be at most ${urlMaxBytes + authorizationMaxBytes} bytes together, where quotes and backslashes count twice`;
