@@ -88,7 +88,7 @@ it(
 
 it(
   'members with certificates of a company CA can be upgraded and rolled back, and a new node must be listed',
-  { timeout },
+  { timeout, tags: ['slow'] },
   async (context) => {
     const { program: released } = await releasedBuild(lastRelease, context.skip);
     const directory = mkdtempSync(join(tmpdir(), 'shortlink-ca-'));

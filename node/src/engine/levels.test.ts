@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { dirname } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readCrd } from '../../../tools/gen/crd-source.ts';

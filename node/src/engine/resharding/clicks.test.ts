@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, test, vi } from 'vitest';
 import { partitionOf, segmentKey } from '../../core/links/clicks/rows/click-records.ts';
 import type { Link } from '../../core/links/rows/link.ts';
@@ -161,7 +162,7 @@ test.each([
   },
 );
 
-test('a reset erases clicks in chunks, and survives a restore and a split', { tags: ['integration'] }, async () => {
+test('a reset erases clicks in chunks, and survives a restore and a split', async () => {
   const source = await startWithLinks({ sealAfterBytes: 1e9, checkpointEveryMs: 60_000 });
   const { chunks } = source;
   const before = clicksOn(source);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { connect } from 'node:net';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -264,7 +265,7 @@ describe('failures', () => {
     expect(response.headers.get('retry-after')).toBe('1');
   });
 
-  test('an unresponsive shard causes 503 at the deadline', { tags: ['integration'] }, async () => {
+  test('an unresponsive shard causes 503 at the deadline', async () => {
     const shortTimeout = await startApi({ timeoutMs: 1 });
     shortTimeout.shards.gate = new Promise(() => {});
     expect((await shortTimeout.request('GET', '/api/v1/links/a')).body).toMatchObject(problem('timeout', 503));
@@ -334,27 +335,23 @@ test('the idle timeout of connections is configurable', async () => {
 });
 
 describe('connection handling', () => {
-  test(
-    'a drain completes in-flight requests, closes idle connections and rejects new connections',
-    { tags: ['integration'] },
-    async () => {
-      const gate = Promise.withResolvers<void>();
-      api.shards.gate = gate.promise;
-      const port = Number(new URL(api.origin).port);
-      const idle = connect(port, '127.0.0.1');
-      const idleClosed = new Promise((resolve) => idle.on('close', resolve));
-      idle.resume();
-      const pending = api.request('GET', '/api/v1/links/a');
-      await expect.poll(() => api.shards.calls.length).toBe(1);
-      const drained = api.server.drain();
-      gate.resolve();
-      const response = await pending;
-      expect(response.status).toBe(404);
-      expect(response.headers.get('connection')).toBe('close');
-      await Promise.all([drained, idleClosed]);
-      await expect(fetch(api.origin)).rejects.toThrow('fetch failed');
-    },
-  );
+  test('a drain completes in-flight requests, closes idle connections and rejects new connections', async () => {
+    const gate = Promise.withResolvers<void>();
+    api.shards.gate = gate.promise;
+    const port = Number(new URL(api.origin).port);
+    const idle = connect(port, '127.0.0.1');
+    const idleClosed = new Promise((resolve) => idle.on('close', resolve));
+    idle.resume();
+    const pending = api.request('GET', '/api/v1/links/a');
+    await expect.poll(() => api.shards.calls.length).toBe(1);
+    const drained = api.server.drain();
+    gate.resolve();
+    const response = await pending;
+    expect(response.status).toBe(404);
+    expect(response.headers.get('connection')).toBe('close');
+    await Promise.all([drained, idleClosed]);
+    await expect(fetch(api.origin)).rejects.toThrow('fetch failed');
+  });
 
   test('a drain does not wait for the body of a rejected request', async () => {
     const socket = connect(Number(new URL(api.origin).port), '127.0.0.1');

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { afterEach, expect, test } from 'vitest';
 import { apiToken } from '../testing/api-fixture.ts';
 import { startLive } from './testing/live-fixture.ts';

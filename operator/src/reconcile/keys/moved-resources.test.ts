@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startGrpc } from '../../../../node/src/servers/grpc/testing/grpc-fixture.ts';
 import { secretText } from '../certificates/secret-states.ts';

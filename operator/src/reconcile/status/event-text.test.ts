@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { storedCluster } from '../../crd/read-cluster.ts';
 import { version } from '../../plan/testing/examples.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { start } from '../../testing/import-fixture.ts';

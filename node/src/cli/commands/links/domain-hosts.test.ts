@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { expect, onTestFinished, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';
 import { captureProblem } from '../../../services/links/domains/public-url.ts';

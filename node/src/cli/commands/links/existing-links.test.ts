@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // What each route reports if a link exists, or if an option cannot work on it.
 import { describe, expect, test } from 'vitest';
 import { adminToken } from '../../../servers/testing/api-fixture.ts';

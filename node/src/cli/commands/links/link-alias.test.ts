@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { writeFileSync } from 'node:fs';
 import { transferWithUndo } from '@shortlink/client/link-aliases.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';

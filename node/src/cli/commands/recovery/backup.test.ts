@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { create } from '@bufbuild/protobuf';
 import { defined } from '@shortlink/common/assert.ts';
 import { AdminService, GetBackupStatusRequestSchema, ListBackupsRequestSchema } from '@shortlink/proto/admin.ts';
@@ -81,7 +82,7 @@ it('creates, lists, verifies and deletes backups', { tags: ['slow'] }, async () 
   });
 });
 
-it('only queues a verification or a deletion with --no-wait', { tags: ['integration'] }, async () => {
+it('only queues a verification or a deletion with --no-wait', async () => {
   const { backup } = await start();
   await backup('create', 'first');
   await backup('create', 'second');
@@ -123,21 +124,17 @@ it('backup status fails without backup.url', async () => {
   expect(await backup('status')).toMatchObject({ exitCode: 1, err: expect.stringContaining('makes no backups') });
 });
 
-it(
-  'backup create fails with its job, and so does backup status until the next backup',
-  { tags: ['integration'] },
-  async () => {
-    const { backup, bucket } = await start();
-    await backup('create');
-    const put = vi.spyOn(bucket, 'put').mockImplementation(() => {
-      throw new ObjectStoreError('denied', 'no space');
-    });
-    for (const name of ['create', 'status'])
-      expect(await backup(name)).toMatchObject({ exitCode: 1, err: expect.stringContaining('no space') });
-    put.mockRestore();
-    for (const name of ['create', 'status']) expect(await backup(name)).toMatchObject({ exitCode: 0 });
-  },
-);
+it('backup create fails with its job, and so does backup status until the next backup', async () => {
+  const { backup, bucket } = await start();
+  await backup('create');
+  const put = vi.spyOn(bucket, 'put').mockImplementation(() => {
+    throw new ObjectStoreError('denied', 'no space');
+  });
+  for (const name of ['create', 'status'])
+    expect(await backup(name)).toMatchObject({ exitCode: 1, err: expect.stringContaining('no space') });
+  put.mockRestore();
+  for (const name of ['create', 'status']) expect(await backup(name)).toMatchObject({ exitCode: 0 });
+});
 
 it.each([1, -1])(
   'backup status fails beside a second cluster, whichever has the last checkpoint (%i)',

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { includesRole } from '@shortlink/common/people/included-roles.ts';
 import { roles } from '@shortlink/common/people/roles.ts';

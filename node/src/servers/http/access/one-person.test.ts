@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { Readable } from 'node:stream';
 import type { Operations } from '@shortlink/api/operation.ts';
 import { operations } from '@shortlink/api/resources/all.ts';
@@ -108,7 +109,7 @@ test.each([true, undefined])('an invitation with adopt %j reports what its addre
 });
 
 describe('an owner', () => {
-  test('is resolved in every request body that has one', { tags: ['integration'] }, () => {
+  test('is resolved in every request body that has one', () => {
     const withOwner = Object.entries(operations as Operations).filter(
       ([, { body }]) =>
         body &&

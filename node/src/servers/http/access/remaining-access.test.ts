@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 // What a person's keys, invitations and teams keep when their access changes, and the list of what remains.
 import { createHash } from 'node:crypto';
 import type { Methods } from '@shortlink/client/api.gen.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import type { Api } from '@shortlink/client';
 import { csvLine } from '@shortlink/importer/formats/csv.ts';
 import { afterEach, beforeEach, expect, test } from 'vitest';

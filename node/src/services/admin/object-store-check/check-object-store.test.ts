@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { MemoryBucket } from '../../../../sim/object-store/memory-bucket.ts';
 import { SimObjectStore } from '../../../../sim/object-store/sim-object-store.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { webhookLimits } from '@shortlink/common/admin/webhooks.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { beforeEach, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { createHmac } from 'node:crypto';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { beforeEach, expect, test, vi } from 'vitest';

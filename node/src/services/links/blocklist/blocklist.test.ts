@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { memorySizes } from '../../../config/memory-budget.ts';

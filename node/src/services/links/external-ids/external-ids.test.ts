@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { compareBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import fc from 'fast-check';
@@ -162,49 +163,45 @@ describe('a change', () => {
   });
 });
 
-test(
-  'concurrent and interrupted writes leave at most one link with an ID, and a lookup finds it',
-  { tags: ['integration'] },
-  async () => {
-    const writes: Record<string, () => Promise<unknown>> = {
-      generated: async () => create({}, newNode()),
-      short: async () => create({ codeLength: 6 }, newNode()),
-      custom: async () => create({ code: 'custom' }, newNode()),
-      update: async () => links.update('plain', { externalId }, options),
-      transfer: async () => links.transfer('bobs', 'app', options),
-      restore: async () => links.restore('deleted', options),
-      import: async () => importRows([{ url, externalId }]),
-    };
-    const names = fc.array(fc.constantFrom(...Object.keys(writes)), { minLength: 2, maxLength: 5 });
-    await fc.assert(
-      fc.asyncProperty(fc.scheduler(), names, fc.nat(6), fc.boolean(), async (scheduler, chosen, nth, isApplied) => {
-        start();
-        await create({ code: 'deleted' });
-        await links.delete('deleted', options);
-        await create({ code: 'plain', externalId: undefined });
-        await create({ code: 'bobs', creatorId: 'bob' });
-        {
-          using _ = failWrite(nth, isApplied);
-          const read = shards.read.bind(shards);
-          vi.spyOn(shards, 'read').mockImplementation(scheduler.scheduleFunction(read));
-          const all = Promise.allSettled(chosen.map(async (name) => writes[name]?.()));
-          for (const result of await scheduler.waitFor(all))
-            if (result.status === 'rejected') expect(result.reason).toBeInstanceOf(ServiceError);
-        }
-        vi.restoreAllMocks();
-        const holders = async () =>
-          (await links.list({ creatorId: 'app', limit: 100 }, options)).links.filter((link) => link.externalId);
-        const before = await holders();
-        expect(before.length).toBeLessThanOrEqual(1);
-        shards.nowMs += 30_001;
-        const { code } = await create();
-        expect([before[0]?.code ?? code, await find()]).toEqual([code, code]);
-        expect(await holders()).toHaveLength(1);
-      }),
-      { numRuns: 200 },
-    );
-  },
-);
+test('concurrent and interrupted writes leave at most one link with an ID, and a lookup finds it', async () => {
+  const writes: Record<string, () => Promise<unknown>> = {
+    generated: async () => create({}, newNode()),
+    short: async () => create({ codeLength: 6 }, newNode()),
+    custom: async () => create({ code: 'custom' }, newNode()),
+    update: async () => links.update('plain', { externalId }, options),
+    transfer: async () => links.transfer('bobs', 'app', options),
+    restore: async () => links.restore('deleted', options),
+    import: async () => importRows([{ url, externalId }]),
+  };
+  const names = fc.array(fc.constantFrom(...Object.keys(writes)), { minLength: 2, maxLength: 5 });
+  await fc.assert(
+    fc.asyncProperty(fc.scheduler(), names, fc.nat(6), fc.boolean(), async (scheduler, chosen, nth, isApplied) => {
+      start();
+      await create({ code: 'deleted' });
+      await links.delete('deleted', options);
+      await create({ code: 'plain', externalId: undefined });
+      await create({ code: 'bobs', creatorId: 'bob' });
+      {
+        using _ = failWrite(nth, isApplied);
+        const read = shards.read.bind(shards);
+        vi.spyOn(shards, 'read').mockImplementation(scheduler.scheduleFunction(read));
+        const all = Promise.allSettled(chosen.map(async (name) => writes[name]?.()));
+        for (const result of await scheduler.waitFor(all))
+          if (result.status === 'rejected') expect(result.reason).toBeInstanceOf(ServiceError);
+      }
+      vi.restoreAllMocks();
+      const holders = async () =>
+        (await links.list({ creatorId: 'app', limit: 100 }, options)).links.filter((link) => link.externalId);
+      const before = await holders();
+      expect(before.length).toBeLessThanOrEqual(1);
+      shards.nowMs += 30_001;
+      const { code } = await create();
+      expect([before[0]?.code ?? code, await find()]).toEqual([code, code]);
+      expect(await holders()).toHaveLength(1);
+    }),
+    { numRuns: 200 },
+  );
+});
 
 test('after a restore, lookups and claims wait for the scan to record a link whose record is older', async () => {
   const { code } = await create();

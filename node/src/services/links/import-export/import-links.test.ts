@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
 import { importedClicks } from '@shortlink/common/links/link-origin.ts';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
