@@ -11,22 +11,16 @@ import type { Comparison } from './report/comparison.ts';
 import { Progress } from './report/progress.ts';
 import { renderComparisons } from './report/text.ts';
 import { benchAnalytics } from './workloads/analytics.ts';
-import { benchAttention } from './workloads/attention.ts';
 import { benchBackup } from './workloads/backup.ts';
 import { benchCaches } from './workloads/caches.ts';
 import { benchCampaign } from './workloads/campaign.ts';
 import { benchChunk } from './workloads/chunk.ts';
-import { benchClickCpu } from './workloads/click-cpu.ts';
 import { benchClickEvents } from './workloads/click-events.ts';
 import { benchClickStorage } from './workloads/click-storage.ts';
-import { benchClicks } from './workloads/clicks.ts';
 import { benchCosts } from './workloads/costs.ts';
-import { benchDeletions } from './workloads/deletions.ts';
 import { benchEventReads, benchEventSize, benchEventWrites } from './workloads/events.ts';
 import { benchEveryday } from './workloads/everyday.ts';
 import { benchFailover } from './workloads/failover.ts';
-import { benchNodes, benchShards } from './workloads/growth.ts';
-import { benchIdleStreams } from './workloads/idle-streams.ts';
 import { benchIdle } from './workloads/idle.ts';
 import { benchImport } from './workloads/import.ts';
 import { benchLoad } from './workloads/load.ts';
@@ -40,7 +34,6 @@ import { benchRestart } from './workloads/restart.ts';
 import { benchRooms } from './workloads/rooms.ts';
 import { benchScale } from './workloads/scale.ts';
 import { benchScreens } from './workloads/screens.ts';
-import { benchSeal } from './workloads/seal.ts';
 import { benchSearch } from './workloads/search.ts';
 import { benchSeries } from './workloads/series.ts';
 import { benchShorteners } from './workloads/shorteners.ts';
@@ -103,7 +96,6 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     costs: async () => costs({ ...plan, shouldRecord: flags.record }, processes),
     shorteners: async () => benchShorteners({ ...served, kutt: flags.kutt }, processes),
     chunk: async () => benchChunk(sized, processes),
-    seal: async () => benchSeal({ ...plan, settings: flags.set }, processes),
     caches: async () => benchCaches(plan, processes),
     backup: async () => benchBackup({ ...sized, settings: flags.set }, processes),
     failover: async () => benchFailover(plan, processes),
@@ -112,23 +104,17 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     screens: async () => benchScreens(served, processes),
     size: async () => size(sized, flags, processes),
     search: async () => benchSearch({ ...sized, settings: flags.set }, processes),
-    attention: async () => benchAttention(sized, processes),
-    deletions: async () => benchDeletions({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     series: async () => benchSeries(),
     planners: async () => benchPlanners(plan),
     import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     split: async () => benchSplit({ ...served, nodes: flags.nodes }, processes),
     regions: async () => benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes),
-    nodes: async () => benchNodes(plan, processes),
-    shards: async () => benchShards(plan, processes),
     events: async () => benchEventWrites({ ...sized, nodes: flags.nodes }, processes),
     'event-reads': async () => benchEventReads({ ...sized, nodes: flags.nodes }, processes),
     'event-size': async () => benchEventSize({ ...sized, nodes: 1 }, processes),
-    'click-cpu': async () => benchClickCpu(),
     'click-events': async () => benchClickEvents({ ...sized, nodes: flags.nodes }, processes),
     webhooks: async () => benchWebhooks({ ...sized, nodes: flags.nodes }, processes),
     'click-storage': async () => benchClickStorage(flags.links),
-    clicks: async () => benchClicks(sized, processes),
     analytics: async () => exactly(await benchAnalytics({ ...served, scale: flags['scale-percent'] / 100 }, processes)),
     campaign: async () => exactly(await benchCampaign(sized, processes)),
     everyday: async () => benchEveryday({ ...sized, loaded: flags.loaded }, processes),
@@ -137,7 +123,6 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     watchers: async () => benchWatchers({ ...plan, watchers: flags.watchers }, processes),
     'stream-clients': async () => benchStreamClients({ ...plan, consumers: flags.watchers }, processes),
     rooms: async () => benchRooms(plan, processes),
-    'idle-streams': async () => benchIdleStreams({ ...plan, streams: flags.streams }, processes),
     soak: async () => soak({ ...plan, minutes: flags.minutes, perSecond: flags.rate }, processes),
   };
   return runners[workload]();

@@ -6,8 +6,6 @@ import { metric } from '../../../e2e/harness/metric.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { eventually } from '../../../e2e/harness/wait.ts';
 
-/** The default of `clicks.maxFlushMs`. */
-export const maxFlushMs = 20_000;
 /** Threads report their metrics once a second. */
 export const metricsMs = 1200;
 const timeoutMs = 120_000;

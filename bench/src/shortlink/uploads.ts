@@ -12,38 +12,6 @@ const pollMs = 250;
 const updateMs = 1000;
 const retireTimeoutMs = 600_000;
 
-/** Continuously uploads hot rows to the object store. Each upload starts once the previous generation is retired. */
-export class Uploads {
-  readonly #node: TestNode;
-  readonly #client: Client;
-  readonly #over: Promise<void>;
-  #stopping = false;
-  /** Number of generations that were retired. */
-  retired = 0;
-
-  constructor(node: TestNode) {
-    this.#node = node;
-    this.#client = new Client(node.grpc, ChannelCredentials.createInsecure());
-    this.#over = this.#run();
-  }
-
-  /** Waits until the current generation is retired, and stops. */
-  async stop(): Promise<void> {
-    this.#stopping = true;
-    await this.#over;
-    this.#client.close();
-  }
-
-  async #run(): Promise<void> {
-    const admin = serviceClient(AdminService, this.#client);
-    while (!this.#stopping) {
-      await admin.upload(create(UploadRequestSchema));
-      await untilRetired(this.#node);
-      this.retired++;
-    }
-  }
-}
-
 /** Uploads all rows once, and waits until they are retired. */
 export async function uploadOnce(node: TestNode): Promise<void> {
   const client = new Client(node.grpc, ChannelCredentials.createInsecure());
