@@ -9,7 +9,7 @@ import type { ClusterMap } from '../../../node/src/core/cluster/cluster-map.ts';
 import { encodeCommand } from '../../../node/src/core/statemachine/command-codec.ts';
 import { specOf } from '../../../node/src/core/statemachine/commands/table.ts';
 import { pointId } from '../../../node/src/core/statemachine/rows/point-id.ts';
-import { touchedMaxRows } from '../../../node/src/engine/recovery/backup/touched-rows.ts';
+import { touchedLimits } from '../../../node/src/engine/recovery/backup/touched-rows.ts';
 import type { Shards } from '../../../node/src/ports/shards.ts';
 import { newCountBuffer } from '../../../node/src/services/data/series/count-buffer.ts';
 import type { SeriesShape } from '../../../node/src/services/data/series/pending-series.ts';
@@ -41,7 +41,7 @@ export async function benchSeries(): Promise<{ readonly text: string }> {
   for (const [shapeName, shape] of Object.entries(shapes))
     for (const [name, distribution] of Object.entries(distributions))
       rows.push([shapeName, name, ...(await measure(shape, distribution()))]);
-  const titles = ['buckets', 'distribution', 'commands/s', 'rows/s', 'log kB/s', 'distinct rows/min', 'checkpoint'];
+  const titles = ['buckets', 'distribution', 'commands/s', 'rows/s', 'log kB/s', 'distinct rows/min', 'parts/min'];
   return { text: `${additionsPerSecond} additions/s over ${seriesCount} series\n${renderTable(titles, rows)}` };
 }
 
@@ -81,5 +81,5 @@ async function measure(shape: SeriesShape, nextSeries: () => number): Promise<st
     await setImmediate();
   }
   const rates = [total.commands, total.rows, total.bytes / 1000].map((sum) => (sum / seconds).toFixed(1));
-  return [...rates, String(distinct.size), distinct.size > touchedMaxRows ? 'full' : 'incremental'];
+  return [...rates, String(distinct.size), String(Math.ceil(distinct.size / touchedLimits.batchRows))];
 }

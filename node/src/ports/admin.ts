@@ -129,7 +129,7 @@ export interface ReplicaStatus {
   readonly stateHash: string;
   /** False once the replica's state hash has differed from the leader's. Such a replica no longer serves requests. */
   readonly healthy: boolean;
-  /** The index that a checkpoint must reach, because a node has requested one. */
+  /** The index that a checkpoint must reach, because a node has requested one or the log is growing quickly. */
   readonly wantedCheckpoint?: number | undefined;
 }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { expect, it } from 'vitest';
+import { namespaces } from '../statemachine/rows/keys.ts';
 import { chunkObject } from '../statemachine/testing/lifecycle.ts';
 import {
   checkpointAgesWithin,
@@ -31,21 +33,40 @@ it('keeps a checkpoint part while its generation or an older generation is still
   expect(neededParts(parts, { timeMs: 99, generations: [{ id: 4 }], idempotencyEpochs: [] })).toEqual([]);
 });
 
+/** Returns a part whose first row is an idempotency record. */
+function withRecords(index: number, epoch: number, fields: Partial<CheckpointPart> = {}): CheckpointPart {
+  const firstKey = new ByteWriter().uint8(namespaces.idempotency).uint64(epoch).finish();
+  return part(index, { ...fields, object: chunkObject(`rows-${index}`, { firstKey }) });
+}
+
 it('keeps a checkpoint part while the idempotency records in that part are still live', () => {
-  const parts = [part(10), part(20), part(30)];
+  const parts = [withRecords(10, 5), withRecords(20, 5), part(25), withRecords(30, 15)];
   const facts = { timeMs: 99, generations: [{ id: 2 }], idempotencyEpochs: [28, 15] };
   expect(names(neededParts(parts, facts))).toEqual(['rows-20', 'rows-30']);
   expect(holdsHotRows(part(20), facts), 'the links in this part are already in chunks').toBe(false);
 });
 
+it('drops a part of idempotency records with its epoch, even if its generation is hot', () => {
+  const parts = [withRecords(20, 5, { kind: 'idempotency' }), withRecords(21, 15, { kind: 'idempotency' })];
+  const facts = { timeMs: 99, generations: [{ id: 1 }], idempotencyEpochs: [28, 15] };
+  expect(names(neededParts(parts, facts))).toEqual(['rows-21']);
+});
+
 it('writes a full checkpoint when the incremental parts are too many or too large', () => {
   const many = Array.from({ length: 100 }, (_, i) => part(i));
-  expect(isFullDue(many)).toBe(true);
-  expect(isFullDue(many.slice(1))).toBe(false);
+  expect(isFullDue(many, [])).toBe(true);
+  expect(isFullDue(many.slice(1), [])).toBe(false);
   const all = part(1, { kind: 'all' }, 20 * mib);
-  expect(isFullDue([all, part(2, {}, 12 * mib), part(3, {}, 7 * mib)])).toBe(false);
-  expect(isFullDue([all, part(2, {}, 12 * mib), part(3, {}, 9 * mib)])).toBe(true);
-  expect(isFullDue([part(2, {}, 5 * mib)])).toBe(true);
+  expect(isFullDue([all, part(2, {}, 12 * mib), part(3, {}, 7 * mib)], [])).toBe(false);
+  expect(isFullDue([all, part(2, {}, 12 * mib), part(3, {}, 9 * mib)], [])).toBe(true);
+  expect(isFullDue([part(2, {}, 5 * mib)], [{ bytes: 4 * mib }])).toBe(true);
+});
+
+it('does not rewrite large parts whose rows are still current', () => {
+  const parts = Array.from({ length: 100 }, (_, i) =>
+    part(i, { object: chunkObject(`rows-${i}`, { sizeBytes: mib, rows: 50_000 }) }),
+  );
+  expect(isFullDue(parts, [{ bytes: 50 * mib }, { bytes: 50 * mib }])).toBe(false);
 });
 
 it('tracks unneeded objects as garbage until they are deleted, and never marks a needed object as garbage', () => {

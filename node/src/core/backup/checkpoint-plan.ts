@@ -3,7 +3,7 @@
 // parts of the previous checkpoint that are still needed, and adds the rows that changed. These rules decide which
 // parts to keep, when to rewrite all rows, and when to delete unused objects.
 import type { GenerationSummary } from '../lifecycle/view.ts';
-import { firstGeneration } from '../statemachine/rows/keys.ts';
+import { firstGeneration, getUint64, namespaces } from '../statemachine/rows/keys.ts';
 import type { CheckpointGarbage, CheckpointManifest, CheckpointPart } from './manifests.ts';
 
 /** The state of a shard when a checkpoint is taken. */
@@ -57,19 +57,20 @@ export function checkpointAgesWithin(eraseMs: number, gcMinAgeMs: number): Check
   };
 }
 
-/** Once a checkpoint has this many incremental parts, all rows are rewritten to keep the manifest small. */
-const changesMaxParts = 100;
+/** This many small parts are rewritten as one, to keep the manifest small and a restore fast. */
+const smallPartsMax = 100;
+/** A part with this many rows is not small. The size of the hot tier limits the number of such parts. */
+const largePartRows = 50_000;
 /** Incremental parts up to this total size never trigger a full rewrite. */
 const changesFreeBytes = 4 * 1024 * 1024;
 
 /**
  * Returns the parts that are still needed. The links and keys in a part are obsolete once the part's generation and all
  * older generations have been retired to chunks. The idempotency records in a part are obsolete once all idempotency
- * epochs that started at or before the part's `timeMs` have expired.
+ * epochs that the part can contain have expired.
  */
 export function neededParts(parts: readonly CheckpointPart[], facts: CheckpointFacts): readonly CheckpointPart[] {
-  const first = parts.findIndex((part) => holdsHotRows(part, facts) || holdsIdempotencyRecords(part, facts));
-  return first === -1 ? [] : parts.slice(first);
+  return parts.filter((part) => holdsHotRows(part, facts) || holdsLiveEpoch(part, facts));
 }
 
 /**
@@ -77,27 +78,42 @@ export function neededParts(parts: readonly CheckpointPart[], facts: CheckpointF
  * skip the part's links and keys, which would otherwise shadow newer rows in chunks.
  */
 export function holdsHotRows(part: CheckpointPart, { generations }: Pick<CheckpointFacts, 'generations'>): boolean {
-  return part.generation >= (generations.at(-1)?.id ?? 0);
+  return part.kind !== 'idempotency' && part.generation >= (generations.at(-1)?.id ?? 0);
 }
 
-function holdsIdempotencyRecords(
-  { timeMs }: CheckpointPart,
-  { idempotencyEpochs, correction }: CheckpointFacts,
-): boolean {
+/** Idempotency records precede all other rows. */
+export function hasIdempotencyRecords({ object }: CheckpointPart): boolean {
+  return object.firstKey[0] === namespaces.idempotency;
+}
+
+/** Returns the epoch of a part of the kind `idempotency`, with which its keys begin. */
+export function epochOf({ object }: CheckpointPart): number {
+  return getUint64(object.firstKey, 1);
+}
+
+function holdsLiveEpoch(part: CheckpointPart, { idempotencyEpochs, correction }: CheckpointFacts): boolean {
   const oldest = idempotencyEpochs.at(-1);
-  return oldest !== undefined && timeMs + (correction?.epochOffsetMs ?? 0) >= oldest;
+  if (oldest === undefined || !hasIdempotencyRecords(part)) return false;
+  return (part.kind === 'idempotency' ? epochOf(part) : part.timeMs + (correction?.epochOffsetMs ?? 0)) >= oldest;
+}
+
+export function isFragmented(parts: readonly CheckpointPart[]): boolean {
+  return parts.filter(({ kind, object }) => kind !== 'all' && object.rows < largePartRows).length >= smallPartsMax;
 }
 
 /**
  * Returns whether to rewrite all rows instead of adding another incremental part. This keeps the number and size of the
- * parts proportional to the data.
+ * parts proportional to the data. Parts that have only added rows stay smaller than the hot tier, and are not rewritten
+ * for their size, because that would free nothing.
  */
-export function isFullDue(parts: readonly CheckpointPart[]): boolean {
-  const changes = parts.filter(({ kind }) => kind === 'changes');
-  const sum = (some: readonly CheckpointPart[]): number =>
-    some.reduce((bytes, { object }) => bytes + object.sizeBytes, 0);
-  const full = parts.filter(({ kind }) => kind === 'all');
-  return changes.length >= changesMaxParts || sum(changes) > Math.max(changesFreeBytes, sum(full));
+export function isFullDue(
+  parts: readonly CheckpointPart[],
+  generations: readonly Pick<GenerationSummary, 'bytes'>[],
+): boolean {
+  const sizeOf = (kind: CheckpointPart['kind']): number =>
+    parts.reduce((sum, part) => sum + (part.kind === kind ? part.object.sizeBytes : 0), 0);
+  const hotBytes = generations.reduce((sum, { bytes }) => sum + bytes, 0);
+  return isFragmented(parts) || sizeOf('changes') > Math.max(changesFreeBytes, sizeOf('all'), hotBytes);
 }
 
 /**

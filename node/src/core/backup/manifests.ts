@@ -18,6 +18,9 @@ export const documentVersion = 1;
 /** The feature level from which a backup names the object store of its cluster. */
 export const objectStoreUrlLevel = 13;
 
+/** The feature level from which a checkpoint stores idempotency records in parts of their own. */
+export const idempotencyPartLevel = 13;
+
 interface DocumentHeader {
   readonly version: typeof documentVersion;
   readonly clusterId: ClusterId;
@@ -75,16 +78,19 @@ export interface ShardManifest extends DocumentHeader, ShardPosition {
 
 /** An object with some of the rows of a checkpoint. */
 export interface CheckpointPart {
-  /** `all`: every row of one hot generation. `changes`: the rows that a range of log entries may have changed. */
-  readonly kind: 'all' | 'changes';
+  /**
+   * `all`: every row of one hot generation. `changes`: rows that a range of log entries may have changed.
+   * `idempotency`: idempotency records of one epoch. Below `idempotencyPartLevel`, the other kinds include those records.
+   */
+  readonly kind: 'all' | 'changes' | 'idempotency';
   readonly object: ChunkObject;
-  /** For `changes`, the index of the last entry before the range. 0 for `all`. */
+  /** The index of the last entry before the range, or 0 if the part has a whole generation or epoch. */
   readonly after: number;
   /** Index of the last entry whose effects are included. */
   readonly index: number;
   /**
-   * For `changes`, the generation that was active when the part was written. For `all`, the generation that the rows
-   * belong to.
+   * For `all`, the generation that the rows belong to. Otherwise, the generation that was active when the part was
+   * written.
    */
   readonly generation: number;
   /** Shard time at `index`. */
@@ -108,7 +114,7 @@ export interface CheckpointManifest extends DocumentHeader, ShardPosition {
   readonly takenAtMs: number;
   /** Start times of the idempotency epochs that are kept, newest first. */
   readonly idempotencyEpochs: readonly number[];
-  /** Sorted by index. */
+  /** A part follows those whose rows it replaces. */
   readonly parts: readonly CheckpointPart[];
   /** Empty if a retention window is configured, because old objects are then found by listing the object store. */
   readonly garbage: readonly CheckpointGarbage[];

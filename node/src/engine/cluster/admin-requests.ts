@@ -366,6 +366,6 @@ function replicaStatus(replica: Replica, hasLeftRaft: boolean): ReplicaStatus {
     shardTimeMs: timeMs,
     stateHash,
     healthy: replica.healthy,
-    wantedCheckpoint,
+    wantedCheckpoint: Math.max(wantedCheckpoint ?? 0, replica.turnover.wantedCheckpoint ?? 0) || undefined,
   };
 }

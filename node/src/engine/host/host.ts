@@ -168,7 +168,8 @@ export class Host implements TurnPhases {
     observer.time('apply', () => kv.write(batch, { sync: false }));
     // H-I12: Increment link versions after writing the rows, and before any client receives a response or a view.
     for (const { replica } of applies) replica.machine.written();
-    for (const { replica, responses } of applies) {
+    for (const { replica, entries, responses } of applies) {
+      replica.turnover.applied(entries, keptLog);
       for (const response of responses) this.#stepAgain(replica, response);
       for (const range of replica.machine.takeDroppedRanges()) kv.deleteRange('state', range);
       compactLog(

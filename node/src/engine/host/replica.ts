@@ -20,6 +20,7 @@ import { Acknowledgements } from './acknowledgements.ts';
 import { FollowerSilence } from './follower-silence.ts';
 import { LearnerLags } from './learner-lags.ts';
 import type { LeaseDeps } from './lease-deps.ts';
+import { LogTurnover } from './log-turnover.ts';
 import { isLowPriorityWrite } from './low-priority.ts';
 import { ProposalPace } from './proposal-pace.ts';
 import { ProposalQueue } from './proposal-queue.ts';
@@ -76,6 +77,7 @@ export class Replica {
   readonly snapshotPauses: SnapshotPauses;
   readonly meter: LoadMeter;
   readonly pace = new ProposalPace();
+  readonly turnover = new LogTurnover();
   /** True while writes wait for group commit. A timer activates the replica when they are due to be proposed. */
   isPaced = false;
   machine: Machine;

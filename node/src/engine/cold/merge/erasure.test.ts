@@ -336,7 +336,10 @@ it('even on an idle shard, a message is erased from a checkpoint that was taken 
   await change(chunks, 'short', { action: 'trim', number: 2 });
   await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'seal', generation: 1, format: chunkFormat });
   chunks.isHeld = ({ type }) => type === 'digest';
-  expect((await checkpointed(chunks)).parts).toMatchObject([{ kind: 'changes', generation: 2 }]);
+  expect((await checkpointed(chunks)).parts).toMatchObject([
+    { kind: 'idempotency' },
+    { kind: 'changes', generation: 2 },
+  ]);
   chunks.isHeld = () => false;
   const inCheckpoints = async (): Promise<string[]> =>
     mentions(await contents(chunks), 'one-to-go').filter((name) => name.includes('/checkpoint-rows/'));

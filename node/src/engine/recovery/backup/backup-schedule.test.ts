@@ -60,14 +60,16 @@ it('a checkpoint writes only the changed rows, or all rows if the log has been c
   await load(chunks, 'b', 2);
   await checkpointed(chunks);
   const second = await checkpoint(chunks);
-  expect(second.parts.slice(0, first.parts.length)).toEqual(first.parts);
-  expect(second.parts.at(-1)).toMatchObject({ kind: 'changes', after: first.index, object: { rows: 4 } });
+  expect(second.parts).toEqual(expect.arrayContaining([...first.parts]));
+  expect(second.parts.at(-1)).toMatchObject({ kind: 'changes', after: first.index, object: { rows: 2 } });
   // Writes more entries than the Raft log retains.
   await load(chunks, 'c', 260);
   await checkpointed(chunks);
   const third = await checkpoint(chunks);
-  expect(third.parts.map(({ kind }) => kind)).toEqual(['all']);
-  expect(third.parts[0]?.object.rows).toBe(2 * 272);
+  expect(third.parts).toMatchObject([
+    { kind: 'idempotency', object: { rows: 272 } },
+    { kind: 'all', object: { rows: 272 } },
+  ]);
   expect(third.garbage.map(({ name }) => name)).toEqual(
     expect.arrayContaining(second.parts.map(({ object }) => object.name)),
   );
@@ -83,7 +85,8 @@ it('full checkpoints do not rewrite a sealed generation that is waiting for uplo
     await load(chunks, prefix, links);
     await checkpointed(chunks);
     const taken = await checkpoint(chunks);
-    for (const { object, generation } of taken.parts) written.set(object.name, generation);
+    for (const { kind, object, generation } of taken.parts)
+      if (kind !== 'idempotency') written.set(object.name, generation);
     let found = 0;
     for await (const rows of hotRows(restoreContext(chunks.bucket, 0).from, { generations: [] }, taken))
       found += rows.filter(({ key }) => key[0] === namespaces.link).length;

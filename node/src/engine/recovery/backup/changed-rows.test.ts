@@ -47,8 +47,8 @@ function watchReads({ nodes }: ChunkCluster): { mostBytes: number } {
 const large = 'x'.repeat(cursorPageBytes / 4);
 
 it.each([
-  { what: 'messages', command: (): Command => appendStream('large', [large]), rows: 32 + 1 + 32 },
-  { what: 'values', command: (i: number): Command => kvPut(`large${i}`, large), rows: 32 + 32 },
+  { what: 'messages', command: (): Command => appendStream('large', [large]), rows: 32 + 1 },
+  { what: 'values', command: (i: number): Command => kvPut(`large${i}`, large), rows: 32 },
 ])('an incremental checkpoint reads large $what in small batches', async ({ command, rows }) => {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, config: { compactBytes: 1e9 } });
   await checkpointed(chunks);
@@ -58,7 +58,7 @@ it.each([
   );
   const seen = watchReads(chunks);
   const { parts } = await checkpointed(chunks);
-  expect(parts).toMatchObject([{ kind: 'changes', object: { rows } }]);
+  expect(parts).toMatchObject([{ kind: 'idempotency' }, { kind: 'changes', object: { rows } }]);
   expect(seen.mostBytes).toBeLessThan(4 * cursorPageBytes);
 });
 
@@ -85,11 +85,11 @@ it('an incremental checkpoint across several generations contains the same rows 
       rows.push(...page.map(({ key, value }) => `${toHex(key)}=${toHex(value)}`));
     return rows;
   };
-  expect((await checkpointed(chunks)).parts.map(({ kind }) => kind)).toEqual(['changes']);
+  expect((await checkpointed(chunks)).parts.map(({ kind }) => kind)).toEqual(['idempotency', 'changes']);
   const changes = await rowsNow();
   // A leader that finds no checkpoint writes all rows.
   for (const name of chunks.objects('/checkpoints/')) chunks.bucket.delete(name);
   chunks.restarted(0);
-  expect((await checkpointed(chunks)).parts.map(({ kind }) => kind)).toEqual(['all', 'all', 'all', 'all']);
+  expect((await checkpointed(chunks)).parts.map(({ kind }) => kind)).toEqual(['idempotency', 'all', 'all', 'all']);
   expect(changes).toEqual(await rowsNow());
 });

@@ -23,10 +23,23 @@ interface Lookup {
 const pageLookups = 4096;
 
 /** Yields pages with the current rows of the touched keys, sorted by key. A page may be empty. */
-export function* changedRows(snapshot: ShardSnapshot, touched: TouchedRows): Generator<readonly ChunkRow[]> {
+export function changedRows(snapshot: ShardSnapshot, touched: TouchedRows): Generator<readonly ChunkRow[]> {
+  return pagesOf(lookUp(snapshot, touched));
+}
+
+/** Like `changedRows`, for the idempotency records of one epoch. */
+export function addedRecords(
+  snapshot: ShardSnapshot,
+  { dedupKeys }: TouchedRows,
+  epoch: number,
+): Generator<readonly ChunkRow[]> {
+  return pagesOf(idempotencyRecords(snapshot, dedupKeys, epoch));
+}
+
+function* pagesOf(found: Iterable<Lookup>): Generator<readonly ChunkRow[]> {
   let page: ChunkRow[] = [];
   let [lookups, bytes] = [0, 0];
-  for (const { key, value } of lookUp(snapshot, touched)) {
+  for (const { key, value } of found) {
     if (value !== undefined) page.push({ key, value });
     bytes += value?.length ?? 0;
     if (++lookups < pageLookups && bytes < cursorPageBytes) continue;
@@ -36,22 +49,22 @@ export function* changedRows(snapshot: ShardSnapshot, touched: TouchedRows): Gen
   yield page;
 }
 
-function* lookUp(snapshot: ShardSnapshot, { dedupKeys, points, appended }: TouchedRows): Generator<Lookup> {
-  yield* idempotencyRecords(snapshot, dedupKeys);
+function* lookUp(snapshot: ShardSnapshot, { points, appended }: TouchedRows): Generator<Lookup> {
   yield* pointRows(snapshot, namespaces.link, points);
   yield* pointRows(snapshot, namespaces.kv, points);
   yield* pointRows(snapshot, namespaces.record, points);
   yield* mergeSorted(pointRows(snapshot, namespaces.stream, points), appendedBatches(snapshot, appended));
 }
 
-function* idempotencyRecords(snapshot: ShardSnapshot, dedupKeys: readonly Uint8Array[]): Generator<Lookup> {
+function* idempotencyRecords(
+  snapshot: ShardSnapshot,
+  dedupKeys: readonly Uint8Array[],
+  epoch: number,
+): Generator<Lookup> {
   const reader = snapshot.ascendingReader();
-  const sorted = dedupKeys.toSorted(compareBytes);
-  for (const epoch of snapshot.state.idempotencyEpochs.toReversed()) {
-    for (const dedupKey of sorted) {
-      const key = idempotencyKey(snapshot.scope, epoch, dedupKey);
-      yield { key: chunkKey(namespaces.idempotency, keySuffix(key)), value: reader.get(key) };
-    }
+  for (const dedupKey of dedupKeys.toSorted(compareBytes)) {
+    const key = idempotencyKey(snapshot.scope, epoch, dedupKey);
+    yield { key: chunkKey(namespaces.idempotency, keySuffix(key)), value: reader.get(key) };
   }
 }
 

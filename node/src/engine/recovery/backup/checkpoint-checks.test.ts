@@ -25,8 +25,7 @@ const damages = {
 const kinds = ['changed', 'missing', 'truncated'] as const;
 
 /**
- * Starts a cluster whose first checkpoint has a single part. The part holds all rows of a sealed generation that has
- * not been uploaded.
+ * Starts a cluster whose first checkpoint has a part with all rows of a sealed generation that has not been uploaded.
  */
 async function withSealedPart(faults?: ObjectFaults): Promise<{ chunks: ChunkCluster; part: string }> {
   const chunks = await ChunkCluster.start({ nodes: 1, sealAfterBytes: 1e9, faults });
@@ -35,7 +34,7 @@ async function withSealedPart(faults?: ObjectFaults): Promise<{ chunks: ChunkClu
   await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'seal', generation: 1, format: chunkFormat });
   for (const name of chunks.objects('/checkpoint')) chunks.bucket.delete(name);
   chunks.restarted(0);
-  const [part] = (await checkpointed(chunks)).parts;
+  const part = (await checkpointed(chunks)).parts.at(-1);
   expect(part).toMatchObject({ kind: 'all', generation: 1 });
   return { chunks, part: defined(part, 'part').object.name };
 }
@@ -81,9 +80,11 @@ it('an intact checkpoint is read once a day and left unchanged', async () => {
       return noFaults.next(operation, name);
     },
   });
-  const before = await newestCheckpoint(chunks);
   const reads = (): number => read.filter((name) => name === part).length;
   await idleFor(chunks, 50);
+  // The part with idempotency records has expired meanwhile.
+  const before = await newestCheckpoint(chunks);
+  expect(before.parts.map(({ object }) => object.name)).toEqual([part]);
   const once = reads();
   expect(once).toBeGreaterThan(0);
   await idleFor(chunks, 22 * 60, 120);

@@ -3,31 +3,31 @@
 // leader uploads rows as parts, then publishes a manifest, named by log index, that lists the parts needed for a
 // restore. Most checkpoints add only the rows changed since the previous one. A full checkpoint is taken when the
 // increments grow too large or the log has been compacted. Superseded objects are listed as garbage and deleted after a
-// grace period, or by window-sweep.ts if there is a retention window.
+// grace period, or by window-sweep.ts if there is a retention window. Read `checkpoint-parts.ts` next.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
 import { checkpointName, checkpointPrefix, checkpointRowsName } from '../../../core/backup/backup-names.ts';
 import {
   deletableGarbage,
+  hasIdempotencyRecords,
   hasStaleParts,
+  isFragmented,
   isFullDue,
   neededParts,
   nextGarbage,
-  sealedPart,
 } from '../../../core/backup/checkpoint-plan.ts';
 import type { AgeRule, CheckpointAges } from '../../../core/backup/checkpoint-plan.ts';
 import { describeCheckpointRow } from '../../../core/backup/describe-checkpoint-row.ts';
 import { documentVersion } from '../../../core/backup/manifests.ts';
 import type { CheckpointManifest, CheckpointPart } from '../../../core/backup/manifests.ts';
 import { defaultChunkParameters } from '../../../core/chunk/format/chunk-parameters.ts';
-import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { retentionHeldAtMs } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
 import { propose } from '../../cold/base/propose.ts';
 import { getDocument, listSequence, putDocument } from '../../cold/object-store/documents.ts';
 import { uploadRows } from '../../cold/object-store/upload-rows.ts';
-import { changedRows } from './changed-rows.ts';
-import { generationRowsNow } from './checkpoint-rows.ts';
+import { writeParts } from './checkpoint-parts.ts';
+import type { EarlierParts, PartContent, PartTools } from './checkpoint-parts.ts';
 import { positionOf } from './led-shard.ts';
 import type { LedShard } from './led-shard.ts';
 import type { ShardHistory } from './shard-history.ts';
@@ -133,23 +133,28 @@ export class ShardCheckpoints {
     const takenAtMs = this.#context.clock.nowMs();
     const kept = neededParts(before?.manifest.parts ?? [], snapshot.state);
     this.#isProven ||= before !== undefined && this.#history.canExtend(before.manifest);
+    const rows = kept.filter(({ kind }) => kind !== 'idempotency');
     const mustReplace =
       !this.#isProven ||
-      hasStaleParts(kept, snapshot.state, takenAtMs, this.#ageRule(this.#partSinceMs, this.#ages.rewriteAfterMs)) ||
-      kept.some(({ object }) => this.#damaged.has(object.name));
+      hasStaleParts(rows, snapshot.state, takenAtMs, this.#ageRule(this.#partSinceMs, this.#ages.rewriteAfterMs)) ||
+      !rows.every(this.#isIntact);
     const mustPublish = mustReplace || this.isDamaged || this.#abandoned.length > 0 || this.isPending;
     // Checkpoints are named by log index, so an idle shard needs a no-op entry to get a new name.
     if (mustPublish && before?.manifest.index === appliedIndex) {
       await propose(this.#context, this.#led.scope.shard, { type: 'forget', objects: [] });
       return;
     }
-    const added = await this.#newParts(snapshot, mustReplace || isFullDue(kept), before);
-    const left = added.isFull ? 0 : kept.length;
-    if (!mustPublish && before !== undefined && added.parts.length === 0 && left === before.manifest.parts.length) {
+    const parts = await writeParts(this.#partTools(snapshot), {
+      ...this.#earlierRecords(kept),
+      rows: rows.filter(this.#isIntact),
+      replacesRows: mustReplace || isFullDue(rows, snapshot.state.generations),
+    });
+    const listed = before?.manifest.parts;
+    if (!mustPublish && parts.length === listed?.length && parts.every((part) => listed.includes(part))) {
       this.#coveredIndex = appliedIndex;
       return;
     }
-    await this.#publish(snapshot, takenAtMs, added.isFull ? added.parts : [...kept, ...added.parts]);
+    await this.#publish(snapshot, takenAtMs, parts);
   }
 
   /** Returns the objects in the newest checkpoint's garbage list that are old enough to delete. */
@@ -225,54 +230,32 @@ export class ShardCheckpoints {
     }
   }
 
-  async #newParts(
-    snapshot: ShardSnapshot,
-    isDue: boolean,
-    before: Published | undefined,
-  ): Promise<{ readonly isFull: boolean; readonly parts: readonly CheckpointPart[] }> {
-    const after = before === undefined ? undefined : Math.max(before.manifest.index, this.#coveredIndex);
-    const changes = after === undefined || isDue ? undefined : await this.#changes(snapshot, after);
-    if (changes !== undefined) return { isFull: false, parts: changes };
-    const parts: CheckpointPart[] = [];
-    const reusable = (before?.manifest.parts ?? []).filter(
-      ({ object }) => this.#isProven && !this.#damaged.has(object.name),
-    );
-    for (const { id } of snapshot.state.generations.toReversed()) {
-      const part =
-        sealedPart(reusable, id, snapshot.sealedIndexOf(id)) ??
-        (await this.#upload(snapshot, { kind: 'all', after: 0, generation: id }, () =>
-          generationRowsNow(snapshot, id),
-        ));
-      if (part !== undefined) parts.push(part);
-    }
-    return { isFull: true, parts };
+  readonly #isIntact = ({ object }: CheckpointPart): boolean => this.#isProven && !this.#damaged.has(object.name);
+
+  #earlierRecords(kept: readonly CheckpointPart[]): Pick<EarlierParts, 'index' | 'epoch' | 'records'> {
+    const before = this.newest?.manifest;
+    const records = kept.filter(({ kind }) => kind === 'idempotency');
+    const areUsable = this.#isProven && kept.filter(hasIdempotencyRecords).every(this.#isIntact);
+    return {
+      index: Math.max(before?.index ?? 0, this.#coveredIndex),
+      epoch: before?.idempotencyEpochs[0] ?? 0,
+      records: areUsable && !isFragmented(records) ? records : undefined,
+    };
   }
 
-  /**
-   * Uploads the rows that have changed since index `after`. Returns undefined if the log does not reach back that far.
-   */
-  async #changes(snapshot: ShardSnapshot, after: number): Promise<CheckpointPart[] | undefined> {
+  #partTools(snapshot: ShardSnapshot): PartTools {
     const { reader, yieldThread } = this.#context;
-    const { scope, replica } = this.#led;
-    const { appliedIndex: index, generations } = snapshot.state;
-    const key = { shard: scope.shard, replicaId: replica };
-    const touched = await touchedRows(reader, key, { after, index }, yieldThread);
-    if (touched === undefined) return undefined;
-    const generation = generations[0]?.id ?? 0;
-    const part = await this.#upload(snapshot, { kind: 'changes', after, generation }, () =>
-      changedRows(snapshot, touched),
-    );
-    return part === undefined ? [] : [part];
+    const key = { shard: this.#led.scope.shard, replicaId: this.#led.replica };
+    return {
+      snapshot,
+      touchedAfter: (after) => touchedRows(reader, key, { after, index: snapshot.state.appliedIndex }, yieldThread),
+      upload: async (content) => this.#upload(snapshot, content),
+    };
   }
 
-  /** Uploads rows as a checkpoint part. Returns undefined if there are no rows. */
-  async #upload(
-    snapshot: ShardSnapshot,
-    part: Pick<CheckpointPart, 'kind' | 'after' | 'generation'>,
-    pages: () => Iterable<readonly ChunkRow[]>,
-  ): Promise<CheckpointPart | undefined> {
+  async #upload(snapshot: ShardSnapshot, { pages, ...part }: PartContent): Promise<readonly CheckpointPart[]> {
     const rows = await nonEmpty(pages(), this.#context.yieldThread);
-    if (rows === undefined) return undefined;
+    if (rows === undefined) return [];
     const context = this.#context;
     const { clusterId, scope, node, term } = this.#led;
     const { appliedIndex: index, timeMs, generations } = snapshot.state;
@@ -290,7 +273,7 @@ export class ShardCheckpoints {
       pagesAgain: pages,
       isComplete: () => true,
     });
-    return object && { ...part, object, index, timeMs };
+    return object === undefined ? [] : [{ ...part, object, index, timeMs }];
   }
 
   async #publish(snapshot: ShardSnapshot, takenAtMs: number, parts: readonly CheckpointPart[]): Promise<void> {
@@ -332,7 +315,11 @@ export class ShardCheckpoints {
       this.#newest = undefined;
       return;
     }
-    context.observer.count('checkpointTaken', parts.at(-1)?.object.sizeBytes ?? 0);
+    const addedBytes = parts.reduce(
+      (sum, { index, object }) => sum + (index === appliedIndex ? object.sizeBytes : 0),
+      0,
+    );
+    context.observer.count('checkpointTaken', addedBytes);
     this.#continueFrom({ name, manifest });
     this.#coveredIndex = appliedIndex;
     this.#abandoned = [];

@@ -44,7 +44,7 @@ async function addLink({ cluster }: ChunkCluster, code: string): Promise<void> {
 }
 
 // bench/README.md extrapolates these figures to a month.
-it('a checkpoint costs three puts, two gets, a listing and a deletion, in addition to the polls', async () => {
+it('a checkpoint costs four puts, two gets, a listing and a deletion, in addition to the polls', async () => {
   const requests = new RequestCount();
   const chunks = await start(requests);
   const startMs = chunks.cluster.nowMs;
@@ -55,7 +55,7 @@ it('a checkpoint costs three puts, two gets, a listing and a deletion, in additi
   }
   const intervals = Math.ceil((chunks.cluster.nowMs - startMs) / checkpointEveryMs);
   const { put = 0, get = 0, list = 0, head = 0, delete: deletions = 0, ...others } = requests.take();
-  expect(put).toBe(3 * checkpoints);
+  expect(put).toBe(4 * checkpoints);
   expect(get).toBeLessThanOrEqual(2 * checkpoints + 2 * nodes * intervals);
   expect(list).toBeLessThanOrEqual(checkpoints + nodes * intervals);
   expect(head).toBeLessThanOrEqual(nodes * intervals);

@@ -6,7 +6,7 @@ import { createLinks, dedup, kvPut } from '../../../core/statemachine/testing/co
 import { RoleReader } from '../../cold/base/node-role.ts';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { engineAt, write } from '../../testing/engine-client.ts';
-import { checkpointed } from './testing/checkpoints.ts';
+import { checkpointed, listOf } from './testing/checkpoints.ts';
 import { touchedRows } from './touched-rows.ts';
 import type { TouchedRows } from './touched-rows.ts';
 
@@ -24,7 +24,7 @@ async function touchedBy(command: Command): Promise<TouchedRows> {
   vi.spyOn(reader, 'scan').mockImplementation((...call) =>
     scan(...call).map(({ key, value }) => ({ key, value: Buffer.from(value) })),
   );
-  const touched = await touchedRows(reader, { shard: 1, replicaId }, { after, index }, yieldThread);
+  const [touched] = await listOf(touchedRows(reader, { shard: 1, replicaId }, { after, index }, yieldThread));
   return defined(touched, 'touched rows');
 }
 

@@ -18,29 +18,32 @@ export interface TouchedRows {
   readonly appended: ReadonlyMap<string, number>;
 }
 
-/** Above this many changed rows, a full checkpoint is cheaper than looking up each one. */
-export const touchedMaxRows = 200_000;
+/** The keys of a long range are collected in batches of this size, which limits the memory that a checkpoint needs. */
+export const touchedLimits = { batchRows: 200_000 } as const;
 
 /**
- * Returns the keys that the log entries from index `span.after + 1` through `span.index` may have changed. Returns
- * undefined if the log does not reach back that far, or if there are too many keys.
+ * Yields the keys that the log entries from index `span.after + 1` through `span.index` may have changed, in batches.
+ * Ends with undefined if the log does not reach back that far, or if the entries append to too many streams.
  */
-export async function touchedRows(
+export async function* touchedRows(
   reader: KvReader,
   replica: ReplicaKey,
   span: { readonly after: number; readonly index: number },
   yieldThread: () => Promise<void>,
-): Promise<TouchedRows | undefined> {
+): AsyncGenerator<TouchedRows | undefined> {
+  const { batchRows } = touchedLimits;
   const touched = new TouchedSet();
   for (let next = span.after + 1; next <= span.index;) {
     const entries = appliedCommands(reader, replica, next, span.index);
-    if (entries === undefined) return undefined;
-    for (const commands of entries.commands) touched.addAll(commands);
+    if (entries === undefined || touched.appended.size > batchRows) return yield undefined;
+    for (const commands of entries.commands) {
+      if (touched.size >= batchRows) yield touched.takeKeys();
+      touched.addAll(commands);
+    }
     next += entries.commands.length;
-    if (touched.size > touchedMaxRows) return undefined;
     await yieldThread();
   }
-  return touched;
+  yield touched;
 }
 
 class TouchedSet implements TouchedRows {
@@ -58,6 +61,14 @@ class TouchedSet implements TouchedRows {
 
   get dedupKeys(): readonly Uint8Array[] {
     return [...this.#dedupKeys.values()];
+  }
+
+  /** Removes the keys. Messages are found by counting back from the end of their stream, so they stay for the last batch. */
+  takeKeys(): TouchedRows {
+    const { points, dedupKeys } = this;
+    this.#points.clear();
+    this.#dedupKeys.clear();
+    return { points, dedupKeys, appended: new Map() };
   }
 
   addAll(commands: readonly Command[]): void {

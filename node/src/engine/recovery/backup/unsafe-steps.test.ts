@@ -11,10 +11,10 @@ import {
 } from '../../../core/backup/backup-names.ts';
 import type { CheckpointManifest } from '../../../core/backup/manifests.ts';
 import { encodeEntry } from '../../../core/statemachine/entry-codec.ts';
-import { createLinks } from '../../../core/statemachine/testing/commands.ts';
+import { appendStream } from '../../../core/statemachine/testing/stream-commands.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { putDocument } from '../../cold/object-store/documents.ts';
-import { entryKey } from '../../storage/engine-keys.ts';
+import { entryIndexOf } from '../../storage/engine-keys.ts';
 import { encodeLogEntry } from '../../storage/log-codec.ts';
 import { CheckpointOrphans } from './checkpoint-orphans.ts';
 import { ClusterManifests } from './cluster-manifests.ts';
@@ -26,9 +26,10 @@ import { ShardCheckpoints } from './shard-checkpoints.ts';
 import { ShardHistory } from './shard-history.ts';
 import { ShardManifests } from './shard-manifests.ts';
 import { ShardSnapshot } from './shard-snapshot.ts';
+import { listOf } from './testing/checkpoints.ts';
 import { namesIn } from './testing/keys.ts';
 import { pausedCluster } from './testing/paused-cluster.ts';
-import { touchedMaxRows, touchedRows } from './touched-rows.ts';
+import { touchedLimits, touchedRows } from './touched-rows.ts';
 import { WindowSweep } from './window-sweep.ts';
 
 const open = pausedCluster();
@@ -230,18 +231,20 @@ test.each([
   expect(abandon.mock.calls.flat(2).includes(part)).toBe(expected);
 });
 
-test('a truncated log or too many changed rows require a full checkpoint', async () => {
+test('a truncated log or appends to too many streams require a full checkpoint', async () => {
   const { context } = await start();
   const replica = { shard: 1, replicaId: 99 };
-  expect(await touchedRows(context.reader, replica, { after: 0, index: 1 }, context.yieldThread)).toBeUndefined();
-  const commands = Array.from({ length: touchedMaxRows / 1000 }, (_, batch) =>
-    createLinks(Array.from({ length: 1000 }, (__, i) => String(10_000_000 + batch * 1000 + i))),
-  );
+  const lastBatch = async () =>
+    (await listOf(touchedRows(context.reader, replica, { after: 0, index: 2 }, context.yieldThread))).at(-1);
+  expect(await lastBatch()).toBeUndefined();
+  const commands = ['a', 'b', 'c'].map((name) => appendStream(name, ['text']));
   const data = encodeEntry({ timeMs: 1, idempotencyWindowMs: 1, commands });
-  const value = encodeLogEntry({ type: 'normal', index: 1, term: 1, data });
-  vi.spyOn(context.reader, 'scan').mockReturnValue([{ key: entryKey(replica, 1), value }]);
-  const touched = await touchedRows(context.reader, replica, { after: 0, index: 1 }, context.yieldThread);
-  expect(touched?.points.length).toBeUndefined();
+  vi.spyOn(context.reader, 'scan').mockImplementation((_, { gte: key }) => [
+    { key, value: encodeLogEntry({ type: 'normal', index: entryIndexOf(key), term: 1, data }) },
+  ]);
+  expect((await lastBatch())?.appended.get('a')).toBe(2);
+  using _ = vi.spyOn(touchedLimits, 'batchRows', 'get').mockReturnValue(2 as never);
+  expect(await lastBatch()).toBeUndefined();
 });
 
 test.each([

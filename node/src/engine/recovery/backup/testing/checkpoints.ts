@@ -56,3 +56,9 @@ export async function retire(chunks: ChunkCluster): Promise<void> {
   await write(chunks.cluster, engineAt(chunks.cluster, 0), { type: 'seal', generation, format: chunkFormat });
   await chunks.until('a chunk', () => watched(chunks).view.generations.every(({ id }) => id > generation));
 }
+
+export async function listOf<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]> {
+  const list: Item[] = [];
+  for await (const item of items) list.push(item);
+  return list;
+}
