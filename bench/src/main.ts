@@ -43,6 +43,7 @@ import { benchSoak } from './workloads/soak.ts';
 import { benchSplit } from './workloads/split.ts';
 import { benchStreamClients } from './workloads/stream-clients.ts';
 import { benchStreams } from './workloads/streams.ts';
+import { benchSustained } from './workloads/sustained.ts';
 import { benchWatchers } from './workloads/watchers.ts';
 import { benchWebhooks } from './workloads/webhooks.ts';
 import { benchWrites } from './workloads/writes.ts';
@@ -96,6 +97,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     costs: async () => costs({ ...plan, shouldRecord: flags.record }, processes),
     shorteners: async () => benchShorteners({ ...served, kutt: flags.kutt }, processes),
     chunk: async () => benchChunk(sized, processes),
+    sustained: async () => benchSustained({ ...plan, durationMs: flags.duration, settings: flags.set }, processes),
     caches: async () => benchCaches(plan, processes),
     backup: async () => benchBackup({ ...sized, settings: flags.set }, processes),
     failover: async () => benchFailover(plan, processes),
