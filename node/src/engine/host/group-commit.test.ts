@@ -69,8 +69,18 @@ describe('group commit', () => {
     expect(log.hardState?.commit).toBe(committed);
   });
 
-  it('after a batch of several writes, the next batch is delayed by 5 ms rather than a whole tick (ADR 0028)', async () => {
+  it('while requests overlap, a batch of several writes delays the next by 5 ms rather than a whole tick (ADR 0028)', async () => {
     const cluster = await formedCluster(3);
+    // Requests overlap while they wait for a throttled leader.
+    defined(leaderOf(cluster).host.replicasByShard.get(shard), 'replica').pace.throttle(cluster.nowMs - 1990, 10);
+    for (let i = 0; i < 10; i++) {
+      send(cluster, [`early${i}`]);
+      await cluster.pass(0);
+    }
+    // The leader then tries the long interval once.
+    await cluster.pass(10);
+    send(cluster, ['probe']);
+    await cluster.pass(10);
     const first = send(cluster, ['a', 'b', 'c', 'd']);
     await cluster.pass(0);
     expect(first.completed).toBe(4);

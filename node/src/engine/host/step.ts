@@ -48,7 +48,7 @@ function propose(replica: Replica, context: StepContext): void {
   if (!replica.isLeader) return proposals.failWaiting('this replica does not lead the shard');
   if (context.stampMs === undefined)
     return proposals.failWaiting('the leader must step down because its clock differs from the majority’s');
-  const dueInMs = replica.pace.dueInMs(context.nowMs, proposals.waitingBytes);
+  const dueInMs = replica.pace.dueInMs(context.nowMs, proposals);
   if (dueInMs > 0) return context.stepLater(replica, dueInMs);
   let writes = 0;
   while (proposals.waitingCount > 0) {
