@@ -2,6 +2,7 @@
 import type { Turn, TurnPhases } from '../../src/engine/host/turn.ts';
 import type { SimProcess } from '../process/sim-process.ts';
 import type { ChunkInvariants } from './chunk-invariants.ts';
+import type { Coverage } from './coverage.ts';
 import type { LeaseWatch } from './lease-watch.ts';
 import type { OwnerChecker } from './owners.ts';
 import type { PromiseChecker } from './promises.ts';
@@ -15,6 +16,7 @@ export interface TurnCheckers {
   readonly leases: LeaseWatch;
   readonly timeline: StateTimeline;
   readonly owners: OwnerChecker;
+  readonly coverage: Pick<Coverage, 'entriesDeferred'>;
 }
 
 /**
@@ -23,7 +25,7 @@ export interface TurnCheckers {
  */
 export function checkedTurn(
   turn: Turn,
-  { invariants, promises, chunks, leases, timeline, owners }: TurnCheckers,
+  { invariants, promises, chunks, leases, timeline, owners, coverage }: TurnCheckers,
   process: SimProcess,
 ): Turn {
   return async (phases) => {
@@ -33,6 +35,7 @@ export function checkedTurn(
         for (const replica of stepped.active) {
           invariants.stepped(replica);
           leases.stepped(replica, process);
+          if (replica.deferredIndex !== undefined && replica.applyPace.mayDefer) coverage.entriesDeferred();
         }
         promises.stepped(stepped.work);
         invariants.appending(stepped.work);

@@ -59,6 +59,7 @@ const rewindMark = 'a stream has lost its tail';
 
 export const leaderMark = 'a replica becomes leader';
 export const leaseExpiryMark = 'a read lease expires';
+const deferredMark = 'a follower defers committed entries';
 const leasedMark = 'a redirect is served under a lease';
 export const allMarks: readonly string[] = [
   ...[...branchesByText.values()].filter((mark) => mark !== correctionMark),
@@ -68,6 +69,7 @@ export const allMarks: readonly string[] = [
   rewindMark,
   leaseExpiryMark,
   leasedMark,
+  deferredMark,
 ];
 
 /**
@@ -88,6 +90,10 @@ export class Coverage {
 
   leaseExpired(): void {
     this.#reached(leaseExpiryMark);
+  }
+
+  entriesDeferred(): void {
+    this.#reached(deferredMark);
   }
 
   servedUnderLeases(redirects: number): void {

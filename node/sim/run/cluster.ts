@@ -187,6 +187,7 @@ export class Cluster {
       leases,
       timeline: this.timeline,
       owners: this.owners,
+      coverage: this.coverage,
     };
     return {
       tickMs,

@@ -55,7 +55,10 @@ export class PeerInput implements PeerHandler {
     for (const shard of frame.quietGroups ?? []) replicas.deliverQuiet(shard, from);
     for (const { shard, message } of frame.leases ?? []) {
       const replica = replicas.byShard.get(shard);
-      if (replica?.replicaId === message.to) replica.leases.receive(message);
+      if (replica?.replicaId !== message.to) continue;
+      replica.leases.receive(message);
+      // A grant may need entries that the replica has deferred.
+      if (replica.raw.hasReady()) replicas.activate(replica);
     }
     if (outbox.hasMessages) replicas.wake();
     for (const request of frame.requests) {

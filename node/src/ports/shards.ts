@@ -69,7 +69,8 @@ export interface Shards {
   ): Promise<readonly (LinkResolution | DeferredResolution)[]>;
   /**
    * Returns the links and keys that changed after log index `after`, according to the local replica. Returns undefined
-   * if this node has no replica of the shard.
+   * if this node has no replica of the shard. While it is polled, that replica applies entries without delay, unless
+   * `after` is `Number.MAX_SAFE_INTEGER`, which asks only for the applied index.
    */
   localChanges(shard: ShardId, after: number, withOwners: boolean): Changes | undefined;
   admin(request: AdminRequest, options: CallOptions): Promise<AdminResponse>;

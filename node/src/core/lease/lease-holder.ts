@@ -41,6 +41,11 @@ export class LeaseHolder {
     this.#nextRequestNumber = salt * 0x10_0000 + 1;
   }
 
+  /** True while a grant is waiting for its `lastIndex` to be applied and released. */
+  get hasPendingGrant(): boolean {
+    return this.#pending.length > 0;
+  }
+
   /** Returns whether a renewal is due. It is due immediately after a leader change. */
   isDue(term: number, nowMs: number, intervalMs: number = renewIntervalMs): boolean {
     return term !== this.#term || nowMs - this.#lastRequestMs >= intervalMs;

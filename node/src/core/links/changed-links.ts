@@ -9,9 +9,13 @@ import type { CommandResult } from '../statemachine/results/command-result.ts';
 
 /** Returns the codes whose cached redirects a log entry may outdate. */
 export function changedLinks(data: Uint8Array): readonly string[] {
+  return commandsOf(data).flatMap(codesChangedBy);
+}
+
+function commandsOf(data: Uint8Array): readonly Command[] {
   if (data.length === 0) return [];
   try {
-    return decodeEntryAhead(data).commands.flatMap(codesChangedBy);
+    return decodeEntryAhead(data).commands;
   } catch (error) {
     // Ignore the error here. Applying the entry will stop the replica and report it.
     if (error instanceof DecodeError) return [];
@@ -71,11 +75,13 @@ export function reportsChange(result: CommandResult, isChanged: (code: string) =
  * change any of the closed shard's links.
  */
 export function closesShard(data: Uint8Array): boolean {
-  if (data.length === 0) return false;
-  try {
-    return decodeEntryAhead(data).commands.some(({ type }) => type === 'close');
-  } catch (error) {
-    if (error instanceof DecodeError) return false;
-    throw error;
-  }
+  return commandsOf(data).some(({ type }) => type === 'close');
+}
+
+const creatingCommands: ReadonlySet<Command['type']> = new Set(['createLink', 'createLinks', 'importLink', 'recordEvents']);
+
+/** Returns whether a log entry does nothing but create links whose codes were never used. */
+export function onlyCreatesLinks(data: Uint8Array): boolean {
+  const commands = commandsOf(data);
+  return commands.length > 0 && commands.every((one) => creatingCommands.has(one.type) && codesChangedBy(one).length === 0);
 }

@@ -51,13 +51,19 @@ function appliesUnstable(raft: Raft): boolean {
   return !raft.config.asyncStorageWrites;
 }
 
+function hasEntriesToApply(raft: Raft): boolean {
+  return (
+    raft.log.hasNextCommittedEntries(appliesUnstable(raft)) && !(raft.role === 'follower' && raft.config.defersApply())
+  );
+}
+
 export function hasReady(raft: Raft, state: ReadyState): boolean {
   const { log } = raft;
   return (
     raft.messages.length > 0 ||
     raft.messagesAfterAppend.length > 0 ||
     log.unstable.hasNextEntries() ||
-    log.hasNextCommittedEntries(appliesUnstable(raft)) ||
+    hasEntriesToApply(raft) ||
     raft.readStates.length > 0 ||
     hardStateChanged(raft, state) ||
     softStateChanged(raft, state) ||
@@ -75,7 +81,9 @@ export function takeReady(raft: Raft, state: ReadyState): Ready {
     readStates: raft.readStates,
     entries: log.unstable.nextEntries(),
     snapshot: log.unstable.nextSnapshot(),
-    committedEntries: log.nextCommittedEntries(appliesUnstable(raft), raft.config.isHeavyEntry),
+    committedEntries: hasEntriesToApply(raft)
+      ? log.nextCommittedEntries(appliesUnstable(raft), raft.config.isHeavyEntry)
+      : [],
     messages,
     mustSync: log.unstable.hasNextEntries() || votingStateChanged(raft, state),
   };

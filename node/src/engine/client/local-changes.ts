@@ -30,6 +30,7 @@ export class LocalChanges {
 
   /** Returns undefined if this node has no replica of the shard. */
   after(shard: ShardId, index: number, withOwners: boolean): Changes | undefined {
+    if (index !== Number.MAX_SAFE_INTEGER) this.#pulse.polled(shard);
     const pulse = this.#pulse.at(shard);
     const newest = this.#newest.get(shard);
     const atMs = this.#clock.monotonicMs();

@@ -42,12 +42,12 @@ describe('group commit', () => {
     await cluster.pass(0);
     expect(seen.completed).toBe(1);
     const leader = leaderOf(cluster).host.replicasByShard.get(shard)?.machine.appliedIndex;
-    const applied = (): number => replicas(cluster).filter(({ machine }) => machine.appliedIndex === leader).length;
-    expect(applied()).toBe(1);
+    const notified = (): number => replicas(cluster).filter((one) => one.status().hardState.commit === leader).length;
+    expect(notified()).toBe(1);
     await cluster.pass(4);
-    expect(applied()).toBe(1);
+    expect(notified()).toBe(1);
     await cluster.pass(1);
-    expect(applied()).toBe(3);
+    expect(notified()).toBe(3);
   });
 
   it('a new commit index needs no separate disk write, and is saved with the next entry (ADR 0026)', async () => {

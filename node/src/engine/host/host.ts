@@ -140,6 +140,7 @@ export class Host implements TurnPhases {
     // L-I2: Serving threads must learn of link changes before this replica acknowledges the entries.
     for (const { replica, message } of appends) replica.leases.appended(message.entries);
     for (const { replica, message } of appends) {
+      replica.applyPace.appended(message.entries);
       // Reads may be waiting for an index that the snapshot covers.
       if (message.snapshot !== undefined)
         work.completions.push(() => replica.reads.serve(replica.machine.appliedIndex));

@@ -55,6 +55,13 @@ export class ReadTracker {
     this.#waiting.push(read);
   }
 
+  /** Adds a read that needs no quorum, and waits only until a committed index is applied. */
+  addAt(index: number, read: WaitingRead): void {
+    const round = this.#rounds.find((one) => one.index === index);
+    if (round === undefined) this.#rounds.push({ context: this.#nextContext++, reads: [read], index, ticks: 0 });
+    else round.reads.push(read);
+  }
+
   get waitingCount(): number {
     return this.#rounds.reduce((sum, round) => sum + round.reads.length, this.#waiting.length);
   }

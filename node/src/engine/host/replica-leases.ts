@@ -83,6 +83,10 @@ export class ReplicaLeases {
     return this.leaseNumber !== undefined;
   }
 
+  get hasPendingGrant(): boolean {
+    return this.#holder.hasPendingGrant;
+  }
+
   /** Identifies the active lease. The number changes after every period without a lease. */
   get leaseNumber(): number | undefined {
     return this.#holder.lease(this.#deps.clock.monotonicMs())?.number;

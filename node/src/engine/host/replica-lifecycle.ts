@@ -14,6 +14,7 @@ import type { KvEngine } from '../../ports/kv-engine.ts';
 import type { Random } from '../../ports/random.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
 import type { RaftSettings } from '../contract/raft-settings.ts';
+import type { ShardSignal } from '../contract/shard-signal.ts';
 import { putInitialMetaRow } from '../machines/meta-machine.ts';
 import type { OpenMachine } from '../machines/open-machine.ts';
 import { putInitialShardState } from '../machines/shard-machine.ts';
@@ -41,6 +42,7 @@ export interface LifecycleOptions extends LeaseDeps {
   readonly settings: RaftSettings;
   readonly balancing: { readonly windowMs: number };
   readonly random: Random;
+  readonly pulse: ShardSignal;
   readonly transfers: SnapshotTransfers;
   readonly openMachine: OpenMachine;
 }
@@ -188,6 +190,7 @@ export class ReplicaLifecycle {
       random: (bound) => random.int(bound),
       onRaftLog: (level, text) => observer.log(level, text, { shard }),
       leases: this.#options,
+      pulse: this.#options.pulse,
     });
     replicas.byShard.set(shard, replica);
     replicas.activate(replica);

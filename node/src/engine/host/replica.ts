@@ -11,12 +11,14 @@ import { RawNode } from '../../core/raft/raw-node.ts';
 import type { BasicStatus, Status } from '../../core/raft/status.ts';
 import type { KvEngine, WriteBatch } from '../../ports/kv-engine.ts';
 import type { RaftSettings } from '../contract/raft-settings.ts';
+import type { ShardSignal } from '../contract/shard-signal.ts';
 import type { AppliedEntry, Machine } from '../machines/machine.ts';
 import { SnapshotReader } from '../snapshots/snapshot-reader.ts';
 import type { ReplicaKey } from '../storage/engine-keys.ts';
 import { GroupLog } from '../storage/group-log.ts';
 import type { WriteRequest } from '../wire/respond.ts';
 import { Acknowledgements } from './acknowledgements.ts';
+import { ApplyPace } from './apply-pace.ts';
 import { FollowerSilence } from './follower-silence.ts';
 import { LearnerLags } from './learner-lags.ts';
 import type { LeaseDeps } from './lease-deps.ts';
@@ -39,6 +41,7 @@ export interface ReplicaOptions {
   readonly random: (bound: number) => number;
   readonly onRaftLog: (level: 'debug' | 'info', text: string) => void;
   readonly leases: LeaseDeps;
+  readonly pulse: ShardSignal;
 }
 
 export interface SentSnapshot {
@@ -77,6 +80,7 @@ export class Replica {
   readonly snapshotPauses: SnapshotPauses;
   readonly meter: LoadMeter;
   readonly pace = new ProposalPace();
+  readonly applyPace: ApplyPace;
   readonly turnover = new LogTurnover();
   /** True while writes wait for group commit. A timer activates the replica when they are due to be proposed. */
   isPaced = false;
@@ -124,6 +128,7 @@ export class Replica {
     this.reads = new ReadTracker(options.key.replicaId, salt);
     this.proposals = new ProposalQueue(options.settings.maxWaitingBytes);
     this.meter = new LoadMeter(options.loadWindowMs);
+    this.applyPace = new ApplyPace(this, options.pulse, this.log.lastIndex());
     this.raw = new RawNode({
       id: options.key.replicaId,
       storage: this.log,
@@ -136,6 +141,7 @@ export class Replica {
       vouchedReads: true,
       disableProposalForwarding: true,
       isHeavyEntry: ({ type, data }) => type === 'normal' && this.machine.isHeavyEntry(data),
+      defersApply: () => this.applyPace.mayDefer,
       logger: { level: 1, log: (_level, text, topic) => options.onRaftLog(topic === 'vote' ? 'debug' : 'info', text) },
       ...options.settings,
     });
@@ -174,6 +180,12 @@ export class Replica {
    */
   get isBehind(): boolean {
     return !this.isLeader && this.machine.appliedIndex < this.reads.missedIndex;
+  }
+
+  /** The index of the last committed entry that this follower has deferred, if there is one. */
+  get deferredIndex(): number | undefined {
+    const { commit } = this.status().hardState;
+    return !this.isLeader && this.applyPace.hasNothingDue && commit > this.machine.appliedIndex ? commit : undefined;
   }
 
   /** On a leader, returns true for itself and for each follower that has responded within the last election timeout. */
@@ -226,6 +238,7 @@ export class Replica {
   tick(nowMs: number, ticks: number): boolean {
     const mayOmit = this.isLeader && !this.isMeta && this.quiescence.check();
     this.acknowledgements.tick();
+    this.applyPace.tick(this.status().hardState.commit);
     for (const follower of this.snapshotPauses.tick(ticks)) this.raw.reportSnapshot(follower, 'failed');
     // A sole voter has no other leader to wait for. Earlier leases stay safe, because their wait starts with the term
     // (L-I4). A candidate keeps its timeout, because persisting its vote can take longer than a tick.

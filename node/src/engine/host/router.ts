@@ -207,10 +207,7 @@ export class Router {
     const deadlineMs = this.#options.clock.monotonicMs() + request.timeoutMs;
     const execute = (to: Respond): void =>
       this.#coldChecks.read(replica, { payload, isHot, isStale, deadlineMs, nowMs: this.#options.readNowMs }, to);
-    if (isStale) {
-      const ageMs = replica.leases.ageMs;
-      return execute((status, result) => respond(status, result, { ageMs }));
-    }
+    if (isStale) return this.#readStale(replica, { execute, deadlineMs }, respond);
     // The result may include link changes that are not released yet. If so, delay the response until those changes are
     // released.
     const whenReleased: Respond = (status, result) => {
@@ -235,6 +232,24 @@ export class Router {
       failed: (message) => respond('unavailable', errorPayload(message)),
       deadlineMs,
     });
+    this.#options.replicas.activate(replica);
+  }
+
+  /** A stale read waits only for the next turn, and only if the replica has deferred committed entries. */
+  #readStale(
+    replica: Replica,
+    { execute, deadlineMs }: { readonly execute: (to: Respond) => void; readonly deadlineMs: number },
+    respond: Respond,
+  ): void {
+    const ready = (): void => {
+      if (replica.isClosed || !replica.healthy)
+        return respond('unavailable', errorPayload('the replica has stopped serving'));
+      const ageMs = replica.leases.ageMs;
+      execute((status, result) => respond(status, result, { ageMs }));
+    };
+    const index = replica.deferredIndex;
+    if (index === undefined) return ready();
+    replica.reads.addAt(index, { ready, failed: ready, deadlineMs });
     this.#options.replicas.activate(replica);
   }
 

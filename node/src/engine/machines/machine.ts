@@ -92,6 +92,8 @@ export interface Machine {
   writeRevealsChange(payload: Uint8Array, isChanging: (code: string) => boolean): boolean;
   /** Returns the codes of the existing links that an entry changes. Redirects for them may already be cached. */
   changedLinks(data: Uint8Array): readonly string[];
+  /** Returns whether an entry does nothing but create links whose codes were never used. */
+  onlyCreatesLinks(data: Uint8Array): boolean;
   /** Returns whether an entry may close the shard for a split or merge. */
   closes(data: Uint8Array): boolean;
   /**

@@ -178,6 +178,10 @@ export class MetaMachine implements Machine {
     return [];
   }
 
+  onlyCreatesLinks(): boolean {
+    return false;
+  }
+
   closes(): boolean {
     return false;
   }

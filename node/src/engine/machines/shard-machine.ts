@@ -7,7 +7,13 @@ import { eventExtensionMs } from '../../core/cluster/event-age.ts';
 import type { ShardSize } from '../../core/cluster/shard-load.ts';
 import { isHotTierFull } from '../../core/lifecycle/when-to-seal.ts';
 import { annotateCommands } from '../../core/links/annotate-commands.ts';
-import { changedLinks, closesShard, linksRevealedBy, reportsChange } from '../../core/links/changed-links.ts';
+import {
+  changedLinks,
+  closesShard,
+  linksRevealedBy,
+  onlyCreatesLinks,
+  reportsChange,
+} from '../../core/links/changed-links.ts';
 import type { ConfState } from '../../core/raft/model/types.ts';
 import { applyEntry } from '../../core/statemachine/apply.ts';
 import { planColdCheck, withoutTakenCodes } from '../../core/statemachine/cold-check.ts';
@@ -297,6 +303,10 @@ export class ShardMachine implements Machine {
 
   changedLinks(data: Uint8Array): readonly string[] {
     return changedLinks(data);
+  }
+
+  onlyCreatesLinks(data: Uint8Array): boolean {
+    return onlyCreatesLinks(data);
   }
 
   closes(data: Uint8Array): boolean {

@@ -51,6 +51,11 @@ export interface RaftConfig {
    */
   readonly isHeavyEntry?: ((entry: Entry) => boolean) | undefined;
   /**
+   * While this returns true, a follower hands out no committed entries, so that the driver can apply many at once.
+   * Default: never.
+   */
+  readonly defersApply?: (() => boolean) | undefined;
+  /**
    * The maximum total payload of the leader's uncommitted entries. Further proposals are dropped. Default: no limit.
    */
   readonly maxUncommittedEntriesSizeBytes?: number | undefined;
@@ -134,6 +139,7 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
     // A limit of 0 would block all entries. A limit of one byte lets them through one at a time.
     maxCommittedSizePerReadyBytes: config.maxCommittedSizePerReadyBytes ?? Math.max(1, maxSizePerMsgBytes),
     isHeavyEntry: config.isHeavyEntry ?? ((): boolean => false),
+    defersApply: config.defersApply ?? ((): boolean => false),
     maxUncommittedEntriesSizeBytes: config.maxUncommittedEntriesSizeBytes ?? noLimit,
     maxInflightMsgs: config.maxInflightMsgs,
     maxInflightBytes: config.maxInflightBytes ?? noLimit,
