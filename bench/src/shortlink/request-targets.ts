@@ -64,9 +64,19 @@ export function httpCreateTarget(
   };
 }
 
-/** Creates `size` links with each `POST /api/v1/links:batch` to the first node. An operation is one request. */
-export function httpBatchTarget(cluster: Pick<TestCluster, 'nodes' | 'pids'>, seed: number, size: number): Target {
-  const bodyOf = (nextRow: () => Row): object => ({ links: Array.from({ length: size }, () => newLink(nextRow)) });
+/**
+ * Creates `size` links with each `POST /api/v1/links:batch` to the first node. An operation is one request. With
+ * `hasCodes`, each link has a custom code and a title.
+ */
+export function httpBatchTarget(
+  cluster: Pick<TestCluster, 'nodes' | 'pids'>,
+  seed: number,
+  size: number,
+  { hasCodes = false } = {},
+): Target {
+  const linkOf = (nextRow: () => Row): object =>
+    hasCodes ? { ...newLink(nextRow), code: randomUUID().slice(-12), title: 'A title' } : newLink(nextRow);
+  const bodyOf = (nextRow: () => Row): object => ({ links: Array.from({ length: size }, () => linkOf(nextRow)) });
   return {
     name: 'shortlink, HTTP batch',
     durable,

@@ -58,7 +58,10 @@ const streamTarget = async (cluster: TestCluster): Promise<Target> => createTarg
 const httpTarget = async (cluster: TestCluster): Promise<Target> => httpCreateTarget(cluster, seed);
 const keyedTarget = async (cluster: TestCluster): Promise<Target> => httpCreateTarget(cluster, seed, { hasKeys: true });
 /** The batches of all clients together must take much less time than a round. */
-const batchTarget = (size: number) => async (cluster: TestCluster) => httpBatchTarget(cluster, seed, size);
+const batchTarget =
+  (size: number, hasCodes = false) =>
+  async (cluster: TestCluster) =>
+    httpBatchTarget(cluster, seed, size, { hasCodes });
 
 const workloads: readonly Workload[] = [
   { workload: 'redirect', clients: 64, targetOf: redirectTarget, countsClicks: true },
@@ -70,6 +73,7 @@ const workloads: readonly Workload[] = [
   { workload: 'create, HTTP', clients: 256, targetOf: httpTarget },
   { workload: 'create, gRPC stream', clients: 256, targetOf: streamTarget },
   { workload: 'batch of 250, HTTP', clients: 1, targetOf: batchTarget(250), aim: 0.9 },
+  { workload: 'batch of 250 with codes, HTTP', clients: 1, targetOf: batchTarget(250, true), aim: 0.9 },
   { workload: 'batch of 20, HTTP', clients: 64, targetOf: batchTarget(20), aim: 0.9 },
 ];
 

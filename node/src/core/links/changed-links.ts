@@ -31,7 +31,7 @@ function codesChangedBy(command: Command): readonly string[] {
  * Returns the codes of the links whose changes could be revealed by the responses to these commands. A key or stream
  * command can reveal a change, because a transaction can change the key or stream together with the link of the same
  * name. The response to a create with a custom code can reveal that the link with that code is deleted or expired. A
- * create with a generated code reveals nothing.
+ * create with a generated code reveals nothing, nor does `createLinks`, whose rejections no client sees.
  */
 export function linksRevealedBy(commands: readonly Command[]): readonly string[] {
   return flattenCommands(commands).flatMap((command) => {
@@ -78,10 +78,17 @@ export function closesShard(data: Uint8Array): boolean {
   return commandsOf(data).some(({ type }) => type === 'close');
 }
 
-const creatingCommands: ReadonlySet<Command['type']> = new Set(['createLink', 'createLinks', 'importLink', 'recordEvents']);
+const creatingCommands: ReadonlySet<Command['type']> = new Set([
+  'createLink',
+  'createLinks',
+  'importLink',
+  'recordEvents',
+]);
 
 /** Returns whether a log entry does nothing but create links whose codes were never used. */
 export function onlyCreatesLinks(data: Uint8Array): boolean {
   const commands = commandsOf(data);
-  return commands.length > 0 && commands.every((one) => creatingCommands.has(one.type) && codesChangedBy(one).length === 0);
+  return (
+    commands.length > 0 && commands.every((one) => creatingCommands.has(one.type) && codesChangedBy(one).length === 0)
+  );
 }

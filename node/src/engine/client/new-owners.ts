@@ -60,9 +60,11 @@ export function isUnapplied({ kind }: CommandResult): boolean {
 /**
  * Whether the caller can resend the parts of the command separately, even if its outcome is unknown. Each link of a
  * keyed batch has its own idempotency row, and `write-many.ts` finds the outcome of key writes at one of the new shards.
+ * The commands of an import are idempotent.
  */
 export function isSeparable(command: Command): boolean {
-  return command.type === 'kvWrites' || isKeyedBatch(command);
+  if (command.type === 'createLinks') return isKeyedBatch(command) || command.chosen?.isImport === true;
+  return command.type === 'kvWrites' || command.type === 'importLink' || command.type === 'replaceLink';
 }
 
 export function movedError(shard: ShardId, mayBeDone = false): ServiceError {

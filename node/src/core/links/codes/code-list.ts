@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads and validates the generated codes of a bulk create. The codes have equal length and are concatenated. A code
-// that could not be generated is filled with zeros.
+// Reads and validates the codes of a bulk create. Generated codes have equal length and are concatenated. A code that
+// could not be generated is filled with zeros.
+import { textOrUndefined } from '@shortlink/common/bytes.ts';
+import { isLinkCode } from './link-code.ts';
 
 /** Returns a view of the code at `index`, or undefined if none was generated. */
 export function codeAt(codes: Uint8Array, length: number, index: number): Uint8Array | undefined {
@@ -12,16 +14,37 @@ interface CodeList {
   readonly codes: Uint8Array | undefined;
   readonly codeLength: number;
   readonly count: number;
+  readonly chosen?: { readonly codes: readonly Uint8Array[] } | undefined;
 }
 
-/** Returns views of the generated codes, in row order. */
-export function drawnCodes({ codes, codeLength, count }: CodeList): Uint8Array[] {
+/** Returns the chosen or generated code of a link, or undefined if the link has none that may be free. */
+export function codeOfRow({ codes, codeLength, chosen }: CodeList, row: number): Uint8Array | undefined {
+  if (chosen === undefined) return codes && codeAt(codes, codeLength, row);
+  const code = chosen.codes[row];
+  return code?.length === 0 ? undefined : code;
+}
+
+/** Returns the results of `codeOfRow` that are defined, in row order. */
+export function drawnCodes(list: CodeList): Uint8Array[] {
   const drawn: Uint8Array[] = [];
-  for (let row = 0; codes !== undefined && row < count; row++) {
-    const code = codeAt(codes, codeLength, row);
+  for (let row = 0; row < list.count; row++) {
+    const code = codeOfRow(list, row);
     if (code !== undefined) drawn.push(code);
   }
   return drawn;
+}
+
+/** Returns the reason why chosen codes are invalid, or undefined if they are valid. */
+export function chosenCodesProblem(codes: readonly Uint8Array[]): string | undefined {
+  const seen = new Set<string>();
+  for (const [row, bytes] of codes.entries()) {
+    if (bytes.length === 0) continue;
+    const code = textOrUndefined(bytes);
+    if (code === undefined || !isLinkCode(code)) return `the code of link ${row} is not a link code`;
+    if (seen.has(code)) return `the code of link ${row} is repeated`;
+    seen.add(code);
+  }
+  return undefined;
 }
 
 /** Returns the reason why the codes for `count` rows are invalid, or undefined if they are valid. */

@@ -22,7 +22,7 @@ import { ownerHash } from '../../statemachine/rows/event-row.ts';
 import type { AuditEvent } from '../../statemachine/rows/event-row.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
 import { clickEventLevel } from '../../stored-levels.ts';
-import { codeAt } from '../codes/code-list.ts';
+import { codeOfRow } from '../codes/code-list.ts';
 import { findVersions } from '../commands/history-rows.ts';
 import { changedFields } from '../rows/changed-fields.ts';
 import { decodeLinkRow, linkIn, revisionOf } from '../rows/link-row.ts';
@@ -53,10 +53,9 @@ interface NamedLink {
 
 function linksOf(command: Command): readonly NamedLink[] {
   if (command.type === 'createLinks') {
-    const { codes, codeLength, count } = command;
     const links: NamedLink[] = [];
-    for (let item = 0; codes !== undefined && item < count; item++) {
-      const code = codeAt(codes, codeLength, item);
+    for (let item = 0; item < command.count; item++) {
+      const code = codeOfRow(command, item);
       if (code !== undefined) links.push({ code, item });
     }
     return links;
@@ -183,6 +182,7 @@ const typesOfCommands: Partial<Record<Command['type'], EventType>> = {
 
 function ownTypeOf(command: Command): EventType | undefined {
   if (command.type === 'blockLink') return command.blocked ? 'link.blocked' : 'link.unblocked';
+  if (command.type === 'createLinks' && command.chosen?.isImport === true) return 'link.imported';
   if (command.type === 'replaceLink' && command.restores) return 'link.restored';
   return typesOfCommands[command.type];
 }

@@ -58,9 +58,13 @@ export function encodeLiveLink(link: Link): Uint8Array {
 }
 
 /** Like `encodeLiveLink`, for a new link whose strings are already encoded. */
-export function encodeNewLink({ expiresAtMs, tail }: NewLinkRow, revision: Revision, createdAtMs: number): Uint8Array {
-  const writer = new ByteWriter().uint8(formatVersion).uint8(expiresAtMs === undefined ? 0 : hasExpiry);
-  return writer.varint(revision).varint(0).varint(createdAtMs).varint(0).raw(tail).finish();
+export function encodeNewLink(link: NewLinkRow, revision: Revision, createdAtMs: number): Uint8Array {
+  const flags =
+    (link.expiresAtMs === undefined ? 0 : hasExpiry) |
+    (link.disabled ? disabled : 0) |
+    (link.hasAttributes ? hasAttributes : 0);
+  const writer = new ByteWriter().uint8(formatVersion).uint8(flags);
+  return writer.varint(revision).varint(0).varint(createdAtMs).varint(0).raw(link.tail).finish();
 }
 
 export function encodeLinkRow(row: LinkRow): Uint8Array {

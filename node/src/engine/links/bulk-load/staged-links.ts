@@ -3,17 +3,20 @@
 // with one shard, so duplicates, generated codes and links to other links are resolved as in an ordinary import
 // (docs/adr/0071-a-bulk-load-runs-the-importer-against-a-temporary-store.md).
 import { assert, defined } from '@shortlink/common/assert.ts';
-import { concatBytes, copyBytes, toHex } from '@shortlink/common/bytes.ts';
+import { concatBytes, copyBytes, emptyBytes, toHex } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
-import { importedRow, importLink } from '../../../core/links/commands/import-link.ts';
+import type { CreateLinks } from '../../../core/links/commands/create-links.ts';
+import { importedRow } from '../../../core/links/commands/import-link.ts';
 import { linkResultOf } from '../../../core/links/reads/link-reads.ts';
 import { resolutionOf } from '../../../core/links/reads/resolution.ts';
 import type { LinkResolution } from '../../../core/links/reads/resolution.ts';
 import { versionsOf } from '../../../core/links/rows/link-history.ts';
-import { decodeLinkRow, encodeLinkRow } from '../../../core/links/rows/link-row.ts';
+import { decodeLinkRow, encodeLinkRow, encodeNewLink } from '../../../core/links/rows/link-row.ts';
+import { NewLinkReader } from '../../../core/links/rows/new-link-rows.ts';
+import { commandProblem } from '../../../core/statemachine/commands/table.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import type { ReadOp, ReadResult } from '../../../core/statemachine/reads/base/reads.ts';
 import type { CommandResult } from '../../../core/statemachine/results/command-result.ts';
@@ -100,20 +103,33 @@ export class StagedLinks implements Shards {
       });
     }
     const state = { level: levelOf(this.#map), timeMs: this.#advanceTime() };
-    for (const command of commands) {
-      assert(command.type === 'importLink', 'a bulk load only imports links');
-      const problem = importLink.problem(command);
+    return commands.map((command): CommandResult => {
+      const problem = commandProblem(command);
       if (problem !== undefined) throw new ServiceError('invalid', problem);
+      if (command.type === 'createLinks') return this.#createLinks(command, state.timeMs);
+      assert(command.type === 'importLink', 'a bulk load only imports links');
       const revision = ++totals.revision;
-      const key = stagedKey(linkSuffix(command.code));
-      const value = encodeLinkRow(importedRow(state, command, revision, revision));
-      this.#store.add(key, value);
+      this.#stage(linkSuffix(command.code), encodeLinkRow(importedRow(state, command, revision, revision)));
       if (command.versions.length > 1 || (command.versions.length > 0 && command.link === undefined))
         totals.histories++;
-      totals.bytes += key.length + value.length;
-      if (totals.bytes >= this.#nextSampleBytes) this.#sample(key.subarray(1));
-    }
-    return commands.map(() => ({ kind: 'nothing' }));
+      return { kind: 'nothing' };
+    });
+  }
+
+  #createLinks({ rows, chosen }: CreateLinks, createdAtMs: number): CommandResult {
+    const firstRevision = this.#totals.revision + 1;
+    const links = new NewLinkReader(rows);
+    for (const code of defined(chosen, 'the codes of an import').codes)
+      this.#stage(code, encodeNewLink(links.next(), ++this.#totals.revision, createdAtMs));
+    const created = { codes: emptyBytes, codeLength: 0, firstRevision, createdAtMs, notCreated: [] };
+    return { kind: 'linksCreated', created };
+  }
+
+  #stage(code: Uint8Array, value: Uint8Array): void {
+    const key = stagedKey(code);
+    this.#store.add(key, value);
+    this.#totals.bytes += key.length + value.length;
+    if (this.#totals.bytes >= this.#nextSampleBytes) this.#sample(code);
   }
 
   async read(_shard: ShardId, operations: readonly ReadOp[]): Promise<readonly ReadResult[]> {

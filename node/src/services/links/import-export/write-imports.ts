@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends the commands of an import to their shards, combined into a few proposals.
+import { defined } from '@shortlink/common/assert.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { asEdited, importMarks } from '@shortlink/common/links/import-mark.ts';
 import { changedOrigin, datedClicksLevel, importedClicks } from '@shortlink/common/links/link-origin.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
-import type { ImportLink } from '../../../core/links/commands/import-link.ts';
-import type { ReplaceLink } from '../../../core/links/commands/replace-link.ts';
+import { encodedLinksLevel } from '../../../core/links/commands/create-links.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
@@ -18,6 +19,8 @@ import { recordAliases } from '../aliases/alias-records.ts';
 import { responseBytes } from '../response-size.ts';
 import { deleteKeepingBlock } from '../write/block-link.ts';
 import type { CreateContext } from '../write/new-links.ts';
+import { combineImports, unitOf } from './combine-imports.ts';
+import type { ImportCommand, ImportUnit } from './combine-imports.ts';
 import type { Plan } from './import-plan.ts';
 
 /** The maximum number of links per proposal. A larger log entry would delay all other work on the node. */
@@ -25,8 +28,6 @@ const proposalMaxLinks = 256;
 const overheadBytes = 1024;
 const lostRaces = new Set(['taken', 'revisionMismatch', 'notFound', 'blocked']);
 const lostDeletions = new Set(['preconditionFailed', 'notFound', 'gone', 'linkBlocked']);
-
-type ImportCommand = ImportLink | ReplaceLink;
 
 /** Returns the codes that other clients took or changed concurrently. @throws ServiceError */
 export async function writeImports(
@@ -44,16 +45,10 @@ export async function writeImports(
     commands.map(latestStateOf).filter((state) => state !== undefined),
     { deadlineMs },
   );
-  const actors = actorsOf([actor]);
   const taken = new Set<string>();
   const writes = [...Map.groupBy(commands, ({ code }) => shardOfCode(map, code))].flatMap(([shard, own]) =>
     proposalsOf(own).map(async (proposal) => {
-      const sent = actors === undefined ? proposal : proposal.map((command) => ({ ...command, actors }));
-      const results = await trackedWrite(actor, async () => shards.write(shard, sent, { deadlineMs }));
-      for (const [i, result] of results.entries()) {
-        if (lostRaces.has(result.kind)) taken.add(proposal[i]?.code ?? '');
-        else if (result.kind !== 'nothing' && result.kind !== 'link') throw failureOf(result);
-      }
+      for (const code of await propose(context, shard, proposal, { deadlineMs, actor })) taken.add(code);
     }),
   );
   const deletions = plans
@@ -66,6 +61,35 @@ export async function writeImports(
     );
   await Promise.all([...writes, ...deletions]);
   return taken;
+}
+
+/** Returns the codes that have lost a race. @throws ServiceError */
+async function propose(
+  context: CreateContext,
+  shard: ShardId,
+  commands: readonly ImportCommand[],
+  { deadlineMs, actor }: WriteOptions,
+): Promise<readonly string[]> {
+  const { shards } = context;
+  const actors = actorsOf([actor]);
+  const send = async (units: readonly ImportUnit[]): Promise<readonly string[]> => {
+    const sent = units.map(({ command }) => (actors === undefined ? command : { ...command, actors }));
+    const results = await trackedWrite(actor, async () => shards.write(shard, sent, { deadlineMs }));
+    return results.flatMap((result, i) => {
+      const { codes } = defined(units[i], 'command of a result');
+      if (result.kind === 'linksCreated')
+        return result.created.notCreated.map(({ row }) => defined(codes[row], 'code'));
+      if (result.kind === 'nothing' || result.kind === 'link') return [];
+      if (lostRaces.has(result.kind)) return codes;
+      throw failureOf(result);
+    });
+  };
+  if (levelOf(currentMap(shards)) < encodedLinksLevel) return send(commands.map(unitOf));
+  return send(combineImports(context, commands)).catch(async (error: unknown) => {
+    // A split can move the codes of one command to different shards.
+    if (!asServiceError(error).isMoved) throw error;
+    return send(commands.map(unitOf));
+  });
 }
 
 async function deleteLink(context: CreateContext, link: Link, options: WriteOptions): Promise<void> {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates new links and builds their create commands.
+import { defined } from '@shortlink/common/assert.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { confirmationOfNew } from '@shortlink/common/links/confirmation.ts';
 import { defaultDomain, joinCode } from '@shortlink/common/links/domains.ts';
@@ -9,9 +11,8 @@ import type { LinkAttributeName, LinkAttributes } from '@shortlink/common/links/
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { CreateLink } from '../../../core/links/commands/create-link.ts';
 import type { CreateLinks } from '../../../core/links/commands/create-links.ts';
-import { encodeAttributes } from '../../../core/links/rows/attribute-block.ts';
+import { encodeAttributes, withAttributeChanges } from '../../../core/links/rows/attribute-block.ts';
 import { writeNewLink } from '../../../core/links/rows/new-link-rows.ts';
-import type { Dedup } from '../../../core/statemachine/commands/base/dedup.ts';
 import type { Caller } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import {
@@ -116,24 +117,44 @@ export function createLinkCommand(
   };
 }
 
-/**
- * Builds one command for many links with generated codes of the same length. The links share one generated idempotency
- * key. `linkDedups` adds the client's key for each link.
- */
+/** Builds one command for many plain links with generated codes of the same length, which share one generated key. */
 export function createLinksCommand(
   context: CreateContext,
   links: readonly CheckedLink[],
   codeLength: number,
-  linkDedups?: readonly Dedup[],
 ): CreateLinks {
   const writer = new ByteWriter();
   for (const { url, creatorId = anonymousCreatorId, expiresAtMs } of links)
     writeNewLink(writer, { url, creatorId, expiresAtMs });
   const rows = writer.finish();
-  // Without keys for the links, the shared key selects the shard, so it must be uniformly distributed.
-  const dedup =
-    linkDedups === undefined
-      ? rowDedup(context.sha256, requestKey(undefined, context.random), 0, rows)
-      : ownDedup(context);
-  return { type: 'createLinks', dedup, codeLength, count: links.length, rows, codes: undefined, linkDedups };
+  // The shared key selects the shard, so it must be uniformly distributed.
+  const dedup = rowDedup(context.sha256, requestKey(undefined, context.random), 0, rows);
+  return { type: 'createLinks', dedup, codeLength, count: links.length, rows, codes: undefined };
+}
+
+/**
+ * Combines commands into one that has all of their keys. Either all of them have a code, or all need a generated one of
+ * the same length.
+ */
+export function combinedCommand(context: CreateContext, commands: readonly CreateLink[]): CreateLinks {
+  const writer = new ByteWriter();
+  for (const { url, creatorId, expiresAtMs, attributes } of commands)
+    writeNewLink(writer, {
+      url,
+      creatorId,
+      expiresAtMs,
+      attributes: attributes && withAttributeChanges({}, attributes),
+    });
+  const { generated, codeLength } = defined(commands[0], 'command of a group');
+  const chosen = generated ? undefined : commands.map(({ code }) => utf8(defined(code, 'code')));
+  return {
+    type: 'createLinks',
+    dedup: ownDedup(context),
+    codeLength: generated ? codeLength : 0,
+    count: commands.length,
+    rows: writer.finish(),
+    codes: undefined,
+    chosen: chosen && { codes: chosen, isImport: false },
+    linkDedups: commands.map(({ dedup }) => dedup),
+  };
 }

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { actorAt } from '../../../core/statemachine/commands/base/actors.ts';
+import { specOf } from '../../../core/statemachine/commands/table.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
+import { mutationsOf } from '../../../core/statemachine/routing.ts';
 import { FakeShards, fakeDependencies } from '../../testing/fake-shards.ts';
 import { newLinksService } from '../links.ts';
 import { newCreateMany } from './create-many.ts';
@@ -102,7 +105,7 @@ test('a failing shard does not fail or delay the rows of other shards', async ()
 test('retries row by row when one row causes a proposal to be rejected', async () => {
   const write = shards.write.bind(shards);
   shards.write = async (shard, commands, callOptions) => {
-    if (commands.some((command) => command.type === 'createLink' && command.code === 'bad')) {
+    if (commands.some((command) => specOf(command).routingKeys(command).map(fromUtf8).includes('bad'))) {
       throw new ServiceError('invalid', 'command 1: not this one');
     }
     return write(shard, commands, callOptions);
@@ -192,8 +195,9 @@ test('rows without idempotency keys share commands of at most 256 rows, but have
 
 test('a proposal has at most 256 rows', async () => {
   const rows = Array.from({ length: 600 }, (_, i) => row(`a${i}`));
+  const write = vi.spyOn(shards, 'write');
   expect(await settled(rows)).toEqual(rows.map(({ link }) => link.code));
-  expect(shards.calls.map(({ count }) => count)).toEqual([256, 256, 88]);
+  expect(write.mock.calls.map(([, commands]) => commands.map(mutationsOf))).toEqual([[256], [256], [88]]);
 });
 
 test('every row fails as unavailable before the cluster has formed', async () => {

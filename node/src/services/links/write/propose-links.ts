@@ -2,18 +2,21 @@
 // Groups new links into a few Raft proposals, and retries if a generated code is already taken.
 //
 // Plain links with generated codes share one `createLinks` command. A link with its own code, domain, attributes or
-// idempotency key gets its own `createLink` command, and those commands are grouped by shard. If several plain links
-// of a shard have keys, one `createLinks` command with all of their keys is proposed first. Only the links that it
-// skips, such as retries, then need their own commands (ADR 0017).
-import { assert, defined, InvariantError } from '@shortlink/common/assert.ts';
+// idempotency key gets its own `createLink` command, and those commands are grouped by shard. If a group can be
+// combined, one `createLinks` command with all of its keys is proposed first. Only the links that it skips, such as
+// retries, then need their own commands (ADR 0017).
+import { assert, defined } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import { attributeBytes } from '@shortlink/common/links/link-attributes.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { codeAt } from '../../../core/links/codes/code-list.ts';
 import type { CreateLink } from '../../../core/links/commands/create-link.ts';
+import { encodedLinksLevel } from '../../../core/links/commands/create-links.ts';
 import type { CreateLinks } from '../../../core/links/commands/create-links.ts';
+import { withAttributeChanges } from '../../../core/links/rows/attribute-block.ts';
 import { freshLink } from '../../../core/links/rows/link.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
 import { actorsOf } from '../../../core/statemachine/commands/base/actors.ts';
@@ -35,7 +38,7 @@ import type {
 import { rerouted, routedFreely } from './create-routing.ts';
 import { withWarnings } from './link-warnings.ts';
 import { codesExhausted, createsAlias, withRecordedAliases } from './new-aliases.ts';
-import { createLinksCommand } from './new-links.ts';
+import { combinedCommand, createLinksCommand } from './new-links.ts';
 import type { CheckedLink, CreateContext } from './new-links.ts';
 
 /** This many links take about a millisecond to apply. A larger log entry would delay all other work on the node. */
@@ -85,11 +88,23 @@ function groupLinks(context: CreateContext, links: readonly CheckedRequest[]): U
   return [
     ...groupCombined(context, combinable),
     ...groupByShard(map, keyed).map((same) => (same.length > 1 ? [keyedUnitOf(context, same)] : separateUnits(same))),
-    ...[...groupByShard(map, aliases), ...groupByShard(map, other)].map(separateUnits),
+    ...groupByShard(map, aliases).map(separateUnits),
+    ...groupByShard(map, other).map((same) =>
+      canCombine(map, same) ? [keyedUnitOf(context, same)] : separateUnits(same),
+    ),
   ];
 }
 
-/** A plain link can share a `createLinks` command. */
+/** `createLinks` neither generates the codes of a domain, nor reuses a code. A group is never reordered. */
+function canCombine(map: ClusterMap, links: readonly LinkWithCommand[]): boolean {
+  if (links.length === 1 || levelOf(map) < encodedLinksLevel) return false;
+  const commands = links.map(({ command }) => command);
+  if (commands.every(({ generated }) => generated))
+    return commands.every(({ domain, declined }) => (domain ?? declined) === undefined);
+  return new Set(commands.map(({ code }) => code)).size === links.length && !map.policy.reuseDeadCodes;
+}
+
+/** A plain link can share a `createLinks` command at every level, and needs no key of its own. */
 export function isPlain({ code, domain, attributes, implied, url }: CheckedLink): boolean {
   return (code ?? domain ?? attributes ?? implied) === undefined && !isAliasUrl(url);
 }
@@ -114,12 +129,11 @@ function groupByShard(map: ClusterMap, links: readonly LinkWithCommand[]): LinkW
   return [...groups.values()].flatMap(splitToFit);
 }
 
-/** Replaces the commands of plain links with one `createLinks` command that has their keys. */
+/** Replaces the commands of links with one `createLinks` command that has their keys. */
 function keyedUnitOf(context: CreateContext, links: readonly LinkWithCommand[]): Unit {
-  const { codeLength } = defined(links[0], 'link of a group').command;
-  const [all, dedups] = [links.map(({ link }) => link), links.map(({ command }) => command.dedup)];
+  const commands = links.map(({ command }) => command);
   const actors = actorsOf(links.map(({ actor }) => actor));
-  return { command: { ...createLinksCommand(context, all, codeLength, dedups), actors }, links };
+  return { command: { ...combinedCommand(context, commands), actors }, links };
 }
 
 /** Returns a unit for each link that has its own command. */
@@ -241,9 +255,13 @@ function settleLinks(
     const requested = defined(links[position], 'link of a command');
     const { index } = requested;
     if (failure?.row !== position) {
-      const link = createdLink(requested.link, created, { position, revision: revision++ });
-      // Bulk creates skip the warnings for speed, unless a destination can form a loop.
-      settle(index, { ok: true, link: policy.destinations.ownPath === undefined ? link : withWarnings(policy, link) });
+      const link = createdLink(requested, created, { position, revision: revision++ });
+      // Bulk creates of plain links skip the warnings for speed, unless a destination can form a loop.
+      const skipsWarnings = policy.destinations.ownPath === undefined && isPlain(requested.link);
+      settle(index, {
+        ok: true,
+        link: skipsWarnings ? link : withWarnings(policy, link, requested.link.code !== undefined),
+      });
       continue;
     }
     if (failure.reason !== 'exhausted') redraw.push(requested);
@@ -254,11 +272,12 @@ function settleLinks(
 }
 
 function createdLink(
-  { url, creatorId = anonymousCreatorId, expiresAtMs }: CheckedLink,
+  requested: CheckedRequest,
   { codes, codeLength, createdAtMs }: CreatedLinks,
   { position, revision }: { readonly position: number; readonly revision: number },
 ): Link {
-  const code = codeAt(codes, codeLength, position);
-  if (code === undefined) throw new InvariantError(`link ${position} was created without a code`);
-  return freshLink({ code: fromUtf8(code), url, creatorId, createdAtMs, expiresAtMs, revision });
+  const { url, creatorId = anonymousCreatorId, expiresAtMs } = requested.link;
+  const code = requested.link.code ?? fromUtf8(defined(codeAt(codes, codeLength, position), 'code of a created link'));
+  const link = freshLink({ code, url, creatorId, createdAtMs, expiresAtMs, revision });
+  return withAttributeChanges(link, 'command' in requested ? requested.command.attributes : undefined);
 }
