@@ -118,7 +118,7 @@ export function integrationStages(): Stage[] {
 /** The stages of `make test-full`. */
 export function fullStages(): Stage[] {
   const scenarios = globSync('{e2e,compat}/**/*.e2e.ts', { exclude: ['**/node_modules/**', ...Object.values(files)] });
-  const raft = [node, 'node/src/core/raft/conformance/main.ts'];
+  const raft = [node, 'node/src/core/raft/testing/conformance/main.ts'];
   const etcdScripts = join(conformanceData, 'etcd-raft');
   const histories = join(conformanceData, 'linearizability');
   return [

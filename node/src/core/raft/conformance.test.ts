@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { conformanceData } from '@shortlink/common/testing/conformance-data.ts';
 import { describe, expect, it } from 'vitest';
-import { describeDifference, findScripts, runScript, runScriptFile } from './conformance/runner.ts';
+import { describeDifference, findScripts, runScript, runScriptFile } from './testing/conformance/runner.ts';
 
 const ownScripts = join(import.meta.dirname, 'testdata');
 const etcdScripts = join(conformanceData, 'etcd-raft');

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { integer, namedValue, parseScript, ScriptError } from '../../raft/conformance/script.ts';
-import type { Block } from '../../raft/conformance/script.ts';
+import { integer, namedValue, parseScript, ScriptError } from '../../raft/testing/conformance/script.ts';
+import type { Block } from '../../raft/testing/conformance/script.ts';
 import { place } from '../place.ts';
 import { buildRing } from '../ring.ts';
 import type { RingMember } from '../ring.ts';

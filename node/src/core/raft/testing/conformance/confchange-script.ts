@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { enterJoint, leaveJoint, simpleChange } from '../confchange/changer.ts';
-import type { ChangedConfig, ConfigBase, ConfigError } from '../confchange/changer.ts';
-import type { ConfChangeSingle } from '../model/conf-change.ts';
-import { noLimit } from '../model/types.ts';
-import { describeProgress } from '../tracker/progress.ts';
-import { describeConfig, emptyConfig } from '../tracker/tracker.ts';
+import { enterJoint, leaveJoint, simpleChange } from '../../confchange/changer.ts';
+import type { ChangedConfig, ConfigBase, ConfigError } from '../../confchange/changer.ts';
+import type { ConfChangeSingle } from '../../model/conf-change.ts';
+import { noLimit } from '../../model/types.ts';
+import { describeProgress } from '../../tracker/progress.ts';
+import { describeConfig, emptyConfig } from '../../tracker/tracker.ts';
 import { parseChanges } from './changes.ts';
 import { boolean } from './script.ts';
 import type { Block } from './script.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { ReplicaId } from '@shortlink/common/ids.ts';
-import type { LogIndex } from '../model/types.ts';
-import { allVoters, jointCommittedIndex, jointVoteResult } from '../quorum/joint.ts';
-import type { JointConfig } from '../quorum/joint.ts';
-import { majorityCommittedIndex, majorityVoteResult } from '../quorum/majority.ts';
-import type { AckedIndexes, MajorityConfig } from '../quorum/majority.ts';
+import type { LogIndex } from '../../model/types.ts';
+import { allVoters, jointCommittedIndex, jointVoteResult } from '../../quorum/joint.ts';
+import type { JointConfig } from '../../quorum/joint.ts';
+import { majorityCommittedIndex, majorityVoteResult } from '../../quorum/majority.ts';
+import type { AckedIndexes, MajorityConfig } from '../../quorum/majority.ts';
 import { integer, ScriptError } from './script.ts';
 import type { Block } from './script.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { silentLevel } from '../model/logger.ts';
-import type { LogLevel, RaftLogger } from '../model/logger.ts';
+import { silentLevel } from '../../model/logger.ts';
+import type { LogLevel, RaftLogger } from '../../model/logger.ts';
 
 /**
  * The log levels that a script can select. `FATAL` is for invariant violations. `NONE` suppresses all output except

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { noLimit } from '../model/types.ts';
-import type { Snapshot } from '../model/types.ts';
-import type { ReadOnlyOption } from '../state/config.ts';
+import { noLimit } from '../../model/types.ts';
+import type { Snapshot } from '../../model/types.ts';
+import type { ReadOnlyOption } from '../../state/config.ts';
 import type { Environment } from './environment.ts';
 import { Replica } from './replica.ts';
 import type { ReplicaOptions } from './replica.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { MemoryStorage } from '../log/memory-storage.ts';
-import { decodeConfChangeEntry } from '../model/conf-change-codec.ts';
-import type { ConfState, Entry, HardState, Message, Snapshot } from '../model/types.ts';
-import { RawNode } from '../raw-node.ts';
-import type { RaftConfig } from '../state/config.ts';
+import { MemoryStorage } from '../../log/memory-storage.ts';
+import { decodeConfChangeEntry } from '../../model/conf-change-codec.ts';
+import type { ConfState, Entry, HardState, Message, Snapshot } from '../../model/types.ts';
+import { RawNode } from '../../raw-node.ts';
+import type { RaftConfig } from '../../state/config.ts';
 import { ScriptError } from './script.ts';
 
 /** A storage whose snapshot always has the newest state instead of the state at the last compaction. */

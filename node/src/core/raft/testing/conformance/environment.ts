@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { describeEntries, describeMessage, describeReady } from '../describe.ts';
-import { isLocalTarget } from '../model/message.ts';
-import { noLimit } from '../model/types.ts';
-import type { Message, MessageType, StepResult } from '../model/types.ts';
-import { hardStateInAppend } from '../state/storage-messages.ts';
+import { describeEntries, describeMessage, describeReady } from '../../describe.ts';
+import { isLocalTarget } from '../../model/message.ts';
+import { noLimit } from '../../model/types.ts';
+import type { Message, MessageType, StepResult } from '../../model/types.ts';
+import { hardStateInAppend } from '../../state/storage-messages.ts';
 import { Output } from './output.ts';
 import type { Replica } from './replica.ts';
 import { ScriptError } from './script.ts';

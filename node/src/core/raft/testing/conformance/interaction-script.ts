@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs conformance scripts in which the replicas of one Raft group interact.
 
-import { describeMessage } from '../describe.ts';
-import { confChangeV1, confChangeV2 } from '../model/conf-change.ts';
-import type { AnyConfChange, ConfChangeTransition } from '../model/conf-change.ts';
-import { newMessage } from '../model/message.ts';
-import type { MessageType, StepResult } from '../model/types.ts';
-import { roleName } from '../state/state.ts';
+import { describeMessage } from '../../describe.ts';
+import { confChangeV1, confChangeV2 } from '../../model/conf-change.ts';
+import type { AnyConfChange, ConfChangeTransition } from '../../model/conf-change.ts';
+import { newMessage } from '../../model/message.ts';
+import type { MessageType, StepResult } from '../../model/types.ts';
+import { roleName } from '../../state/state.ts';
 import { addNodes } from './add-nodes.ts';
 import { parseChanges } from './changes.ts';
 import { Environment, stepErrors } from './environment.ts';

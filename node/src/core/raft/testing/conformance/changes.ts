@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import type { ConfChangeSingle, ConfChangeType } from '../model/conf-change.ts';
+import type { ConfChangeSingle, ConfChangeType } from '../../model/conf-change.ts';
 
 const types: Readonly<Record<string, ConfChangeType>> = {
   v: 'addNode',
