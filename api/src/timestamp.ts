@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 
 /** RFC 3339 (§5.6) allows a space for the T, which `date --rfc-3339` writes; `date -Ins` writes a comma, as ISO 8601 does. */
 const form = /^(\d{4})-(\d{2})-(\d{2})[Tt ](\d{2}):(\d{2}):(\d{2})(?:[.,](\d+))?(?:[Zz]|([+-])(\d{2}):(\d{2}))$/;
-const minuteMs = 60_000;
 /** The Gregorian calendar repeats after this period. */
 const cycleYears = 400;
 const cycleMs = 146_097 * 86_400_000;
@@ -33,7 +33,6 @@ function daysOf(year: number, month: number): number {
   return year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : 28;
 }
 
-const dayMs = 86_400_000;
 const year10000Ms = Date.UTC(10_000, 0);
 /** The character codes of the timestamp that is being written. */
 const characters = Array.from('0000-00-00T00:00:00.000Z', (character) => character.charCodeAt(0));

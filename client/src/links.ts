@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { AckOption } from './api-route.ts';
 import type * as Api from './api.gen.ts';
+import { pagesOf } from './pages.ts';
 
 export type Link = Api.Link;
 export type LinkChanges = Api.LinkChanges;
@@ -73,12 +74,7 @@ export class Links {
 
   /** Lists the deleted and expired links that can be restored, most recently removed first. */
   async *trash(creatorId?: string): AsyncGenerator<Api.TrashedLink> {
-    let cursor: string | undefined;
-    do {
-      const page = await this.#api.listTrash({ creatorId, cursor });
-      yield* page.links;
-      cursor = page.nextCursor;
-    } while (cursor !== undefined);
+    for await (const page of pagesOf(async (cursor) => this.#api.listTrash({ creatorId, cursor }))) yield* page.links;
   }
 
   /** Lists a creator's links in creation order. */

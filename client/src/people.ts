@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allPages } from './all-pages.ts';
 import { apiMethods } from './api-client.ts';
 import type { Holdings, MergeResult, Methods, RemainingAccess, User } from './api.gen.ts';
+import { allPages } from './pages.ts';
 import { warningOf } from './response-warning.ts';
 import type { Transport } from './transport.ts';
 

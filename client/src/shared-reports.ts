@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allPages } from './all-pages.ts';
 import type { CreatedSharedReport, Methods, ReportDomains, SharedReport } from './api.gen.ts';
 import { defaultDomain } from './codes.ts';
+import { allPages } from './pages.ts';
 
 interface ReportQuery extends Readonly<Partial<Record<'code' | 'tag' | 'utmCampaign', string | undefined>>> {
   /** Only the reports that are limited to this owner. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allPages } from './all-pages.ts';
 import type { Methods, TagList } from './api.gen.ts';
+import { allPages } from './pages.ts';
 
 type TagQuery = Pick<NonNullable<Parameters<Methods['listTags']>[0]>, 'creatorId' | 'status'>;
 

@@ -2,6 +2,7 @@
 import { flushCompileCache } from 'node:module';
 import { getHeapStatistics } from 'node:v8';
 import { checkedHostPort } from '@shortlink/common/config/host-port.ts';
+import { secondMs } from '@shortlink/common/durations.ts';
 import type { Logger } from 'pino';
 import { dataDirPaths, prepareDataDir, removePidFile, writePidFile } from './adapters/system/data-dir.ts';
 import { exitNow } from './adapters/system/exit-now.ts';
@@ -39,8 +40,6 @@ import { limitConnections, reportDrops } from './threads/shared/connection-budge
 import { measureLimits } from './threads/shared/measure-limits.ts';
 import type { EngineStart } from './threads/shared/messages.ts';
 import { startFailure } from './threads/shared/start-failure.ts';
-
-const secondMs = 1000;
 
 /**
  * Runs a storage node until it receives a stop signal or is fenced. A fatal error exits the process with code 1.

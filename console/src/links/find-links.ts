@@ -2,6 +2,7 @@
 // Turns the filters in the route into searches.
 import type { Api } from '@shortlink/client';
 import { listedStatuses } from '@shortlink/client/link-status.gen.ts';
+import { pagesOf } from '@shortlink/client/pages.ts';
 import type { ExportFilter } from '@shortlink/importer/export-links.ts';
 import { hasPublicBase, pastedCode } from '../addresses/short-url.ts';
 import { api } from '../state/api.ts';
@@ -51,9 +52,7 @@ export async function findLinks(search: Search, options?: { signal: AbortSignal 
  */
 export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>): Promise<readonly Api.FoundLink[]> {
   const links: Api.FoundLink[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await findLinks({ ...filter, limit: pageMax, cursor });
+  for await (const page of pagesOf(async (cursor) => findLinks({ ...filter, limit: pageMax, cursor }))) {
     if (page.truncated)
       throw new Error(
         'the search index lacks older links, so not all matches are known; filter by owner, or ask an administrator to enlarge it',
@@ -64,7 +63,6 @@ export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>
       );
     if (links.push(...page.links) > totalMax)
       throw new Error(`more than ${formatNumber(totalMax)} links match; narrow the filter`);
-    cursor = page.nextCursor;
-  } while (cursor !== undefined);
+  }
   return links;
 }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { bucketServiceOf } from '@shortlink/common/admin/object-store-url.ts';
 import type { Nested, Values } from '@shortlink/common/config/options.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 import { objectStoreOptions } from './object-store-options.ts';
-
-const dayMs = 24 * 60 * 60_000;
 
 /** Options for the retention window and for backups to a second object store. */
 export const backupOptions = {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 
 const gib = 2 ** 30;
-const minuteMs = 60 * 1000;
-const dayMs = 24 * 60 * minuteMs;
 
 /** Options for the balancer. The meta group leader's values apply, so use the same values on every node. */
 export const balancingOptions = {

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs, hourMs, minuteMs } from '@shortlink/common/durations.ts';
 import { describeShare } from './memory-shares.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 
 const kib = 2 ** 10;
 const mib = 2 ** 20;
 const gib = 2 ** 30;
-const minuteMs = 60 * 1000;
-const hourMs = 60 * minuteMs;
-const dayMs = 24 * hourMs;
 
 /**
  * Options that control when rows are uploaded as chunks, and how much chunk data nodes keep locally. They require

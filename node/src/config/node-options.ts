@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isRegionName, regionNameRule } from '@shortlink/common/admin/region-name.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { checkNodeName } from './addresses.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
-
-const minuteMs = 60_000;
 
 /** Options for the node itself, such as its name, zone and weight. */
 export const nodeOptions = {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the options of a node, with their defaults, limits and descriptions.
 import type { Nested, RawValues, Values } from '@shortlink/common/config/options.ts';
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import { checkListenAddress, checkNamedAddress, checkOptionalAddress, checkReachableAddress } from './addresses.ts';
 import { apiOptions } from './api-options.ts';
 import { authOptions } from './auth-options.ts';
@@ -27,8 +28,6 @@ import { webhookOptions } from './webhook-options.ts';
 
 const mib = 2 ** 20;
 const gib = 2 ** 30;
-const minuteMs = 60_000;
-const dayMs = 24 * 60 * minuteMs;
 
 /** All node options. Flags, environment variables, file keys and the reference page are generated from this table. */
 export const options = {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { describeShare } from './memory-shares.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
@@ -6,8 +7,6 @@ import type { NodeOptionTable } from './node-option-spec.ts';
 const kib = 2 ** 10;
 const mib = 2 ** 20;
 const gib = 2 ** 30;
-const minuteMs = 60_000;
-const dayMs = 86_400_000;
 
 /** Options for the Raft groups: clocks, elections, logs and snapshots. */
 export const raftOptions = {

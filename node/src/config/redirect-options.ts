@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { brandChecks, siteLimits } from '@shortlink/common/links/domain-site.ts';
 import { domainLimits } from '@shortlink/common/links/domains.ts';
 import { checkAddressRange, checkListenAddress, checkReachableAddress } from './addresses.ts';
@@ -6,7 +7,6 @@ import { describeShare } from './memory-shares.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 
 const gib = 2 ** 30;
-const minuteMs = 60_000;
 
 /** Options for redirects and the pages that visitors see. The CRD accepts only values that pass these checks. */
 export const redirectOptions = {

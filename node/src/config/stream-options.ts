@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
 
 const mib = 2 ** 20;
 const gib = 2 ** 30;
 const tib = 2 ** 40;
-const dayMs = 24 * 60 * 60_000;
 
 /** Options for streams, and for the disk space reserved for links and keys. */
 export const streamOptions = {

@@ -7,9 +7,9 @@ import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import type { CertificateFacts, KeyedCertificate, Validity } from '@shortlink/common/admin/pki.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { syncDirectory, writeFileAtomic } from '../adapters/system/atomic-file.ts';
 
-const hourMs = 3_600_000;
 const authorityLifetimeMs = 3650 * 24 * hourMs;
 /** The upper bound of RFC 5280. */
 const commonNameMaxLength = 64;

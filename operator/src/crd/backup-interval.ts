@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the default of `spec.backup.interval` from the schedule, so that the nodes add no backups of their own between
 // the scheduled ones, and still make one if the operator is down.
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { Cron } from 'croner';
 import { cronOf } from './cron.ts';
 
-const dayMs = 24 * 3_600_000;
 /** The result must not depend on the current time, because it is part of the pod hash. This year has every date. */
 const firstDay = Date.UTC(2024, 0, 1) / dayMs;
 const yearDays = 366;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { nodesBelow, releaseFor } from '@shortlink/common/levels.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import type { LevelReport } from '../ports/cluster-api.ts';
@@ -6,9 +7,6 @@ import type { Intent } from './intent.ts';
 import type { ClusterState, Observed } from './observed.ts';
 import { outdatedPods } from './rolling-update.ts';
 import type { PlanPart } from './step.ts';
-
-const hourMs = 60 * 60_000;
-const dayMs = 24 * hourMs;
 
 /**
  * Raises the cluster's feature level (docs/operations/upgrade.md#feature-levels). An explicit `spec.level` is applied

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { Clock } from '../../ports/clock.ts';
 
-const minuteMs = 60_000;
 const repeatAfterMs = 60 * minuteMs;
 const linesPerMinute = 20;
 const rememberedCallers = 100;

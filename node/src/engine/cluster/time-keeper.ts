@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { whyImpossible } from '../../core/cluster/impossible-time.ts';
@@ -20,8 +21,6 @@ interface TimeKeeperOptions {
   readonly observer: EngineObserver;
   readonly driver: Pick<MembershipDriver, 'propose'>;
 }
-
-const hourMs = 3_600_000;
 
 /** Records the time in the cluster map while this node leads the meta group, and reports problems with the time. */
 export class TimeKeeper {

@@ -6,6 +6,7 @@
 // An acceptance stores the hash of a random retry key before it creates the session. If the node fails in between, or the
 // response is lost, only the browser that chose the key can repeat the request.
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { invitationIn } from '@shortlink/common/people/invitation-url.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
@@ -66,7 +67,6 @@ interface Attempt {
   readonly isAdmin: (issuer: Issuer) => Promise<boolean>;
 }
 
-const dayMs = 86_400_000;
 const defaultDays = 7;
 const maxDays = 30;
 /** Allows for the clock of a client that asks for the maximum. */

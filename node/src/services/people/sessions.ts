@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores browser sessions. A session has no permissions of its own. It refers to its parent, which is the API key,
 // static token or user that signed in, and is valid only as long as that parent is valid.
+import { hourMs } from '@shortlink/common/durations.ts';
 import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
 import { largeJumpMs } from '../../core/cluster/retention-hold.ts';
 import type { EventService } from '../admin/audit-log/events.ts';
@@ -12,7 +13,6 @@ import type { ServiceDependencies, WriteOptions } from '../shared/dependencies.t
 import { hashOf, idOfToken, idRangeOf, newChildId, newToken } from '../shared/secrets.ts';
 import { RecordCache } from './record-cache.ts';
 
-const hourMs = 60 * 60_000;
 const userAgentMaxLength = 320;
 /** A further sign-in deletes the parent's oldest session. */
 export const maxSessionsPerParent = 50;

@@ -2,6 +2,7 @@
 // Derives health problems from the progress of the chunk thread's work, so that a stall is noticed whatever its cause.
 import { behindGenerations, problemIf } from '@shortlink/common/admin/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ChunkObserver } from '../../engine/cold/base/chunk-context.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -20,7 +21,6 @@ interface TaskFailure {
   readonly atMs: number;
 }
 
-const minuteMs = 60_000;
 const checkpointGraceMs = 5 * minuteMs;
 /** An idle shard's stored checkpoint is old. A new leader needs a moment to confirm that nothing has changed since. */
 const confirmMs = 15_000;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives `status.backup`, the BackupsCurrent condition and Kubernetes events from the nodes' reports.
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { durationMs } from '../../crd/duration.ts';
 import { isDefault } from '../../crd/node-option-values.ts';
 import type { BackupStatus, ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
@@ -11,7 +12,6 @@ import type { ClusterEvent } from './event-table.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-const minuteMs = 60_000;
 const noUrlText = 'No backups are made, because spec.backup.url is not set. Set it, or set it to "" if you want none.';
 
 /** The Kubernetes event for each result of a backup job, with its meaning for the reference page. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a user does to provide the nodes' certificates, by "Change the TLS mode" in docs/operations/security.md.
 import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { resources } from '../../desired/resources.ts';
 import { secretText } from '../certificates/secret-states.ts';
 import type { SecretObject } from '../kube/kube-views.ts';
@@ -8,7 +9,6 @@ import type { Scene } from './scene.ts';
 
 const never = new AbortController().signal;
 const namespace = 'default';
-const hourMs = 3_600_000;
 
 /** Creates an external CA, and returns a Secret that contains a certificate signed by that CA. */
 export function secretOf(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Manages API keys (`shortlink api-key …`) and shows the caller's identity (`shortlink whoami`).
-import { allPages } from '@shortlink/client/all-pages.ts';
 import type { ApiKey, PersonalKey } from '@shortlink/client/api.gen.ts';
+import { allPages } from '@shortlink/client/pages.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';

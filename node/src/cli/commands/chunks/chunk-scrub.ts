@@ -3,12 +3,11 @@ import type { Methods, ScrubFinding, ShardScrub } from '@shortlink/client/api.ge
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { runMaintenanceJob } from '../../client/maintenance-job.ts';
 import { cells } from '../../output/cells.ts';
 import { printResult } from '../../output/print-result.ts';
-
-const dayMs = 24 * 60 * 60_000;
 
 export const chunkScrubCommand = command({
   path: ['chunk', 'scrub'],

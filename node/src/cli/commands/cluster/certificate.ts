@@ -5,9 +5,9 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { IssuedCertificate } from '../../../offline/certificate-directory.ts';
 
-const dayMs = 86_400_000;
 /** The last label is not a number, which excludes mistyped IPv4 addresses. */
 const dnsName = /^(?=.{1,253}$)(?:[\w-]{1,63}\.)*(?!\d+$)[\w-]{1,63}$/;
 

@@ -2,6 +2,7 @@
 // `shortlink link check`: finds links whose destinations are dead or blocked.
 import type { ExportedLink, Methods } from '@shortlink/client/api.gen.ts';
 import { hasStatus } from '@shortlink/client/errors.ts';
+import { pagesOf } from '@shortlink/client/pages.ts';
 import { checksPerReport } from '@shortlink/common/analytics/attention.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
@@ -191,9 +192,7 @@ async function readCandidates(
 ): Promise<readonly Candidate[]> {
   const { 'creator-id': creatorId } = selection;
   const candidates: Candidate[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await client.exportLinks({ creatorId, cursor });
+  for await (const page of pagesOf(async (cursor) => client.exportLinks({ creatorId, cursor }))) {
     for (const link of servedLinks(page)) {
       const destinations = destinationsOf(link);
       const redirects = link.disabled !== true && link.blocked !== true && destinations.length > 0;
@@ -206,8 +205,7 @@ async function readCandidates(
       candidates.push({ code: link.code, destinations, opened, isUnverified, tags });
     }
     onCount(candidates.length);
-    cursor = page.nextCursor;
-  } while (cursor !== undefined);
+  }
   return candidates;
 }
 

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FoundLink, Methods } from '@shortlink/client/api.gen.ts';
 import { examplesMax } from '@shortlink/client/link-examples.ts';
+import { pagesOf } from '@shortlink/client/pages.ts';
 import {
   applyEdit,
   changedUrls,
@@ -131,14 +132,11 @@ async function findAll(
   const status = flags.status === 'any' ? [] : [flags.status];
   const query = { q: `${host} ${search}`, tag, domain, creatorId, status, limit: limits.listMaxLinks };
   const links: FoundLink[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = await client.searchLinks({ ...query, cursor });
+  for await (const page of pagesOf(async (cursor) => client.searchLinks({ ...query, cursor }))) {
     requireWhole(page);
     if (links.push(...page.links) > limits.searchMaxTotal)
       throw new CliError('usage', `more than ${limits.searchMaxTotal} links mention ${host}; add a filter`);
-    cursor = page.nextCursor;
-  } while (cursor !== undefined);
+  }
   return links;
 }
 

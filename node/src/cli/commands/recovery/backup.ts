@@ -11,6 +11,7 @@ import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
 import { formatOption } from '@shortlink/common/config/option-values.ts';
 import type { RawValues } from '@shortlink/common/config/options.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { cells } from '../../output/cells.ts';
@@ -18,7 +19,6 @@ import { noBackupsText } from '../../output/health-text.ts';
 import { longProgress } from '../../output/long-progress.ts';
 import { printResult } from '../../output/print-result.ts';
 
-const dayMs = 24 * 60 * 60_000;
 const pollMs = 250;
 /** After this many polls without a response, the cluster is considered unreachable. */
 const failuresMax = 10;

@@ -9,12 +9,11 @@ import {
   untilKept,
 } from '@shortlink/common/cli/keep-history.ts';
 import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { clientFlags, pollingApiOf } from '../../client/client-flags.ts';
 import { printResult } from '../../output/print-result.ts';
 import { throwIfFailed, waitForJob } from './backup.ts';
-
-const dayMs = 24 * 60 * 60_000;
 
 export const clusterKeepHistoryCommand = command({
   path: ['cluster', 'keep-history'],

@@ -2,6 +2,7 @@
 // Manages topics and appends to them (`shortlink topic …`).
 import { randomUUID } from 'node:crypto';
 import type { Topic, TopicAppended } from '@shortlink/client/api.gen.ts';
+import { pagesOf } from '@shortlink/client/pages.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
@@ -45,12 +46,8 @@ export const topicList = command({
   flags: clientFlags,
   run: async ({ flags, io }) => {
     const topics: Topic[] = [];
-    let cursor: string | undefined;
-    do {
-      const page = await clientOf(apiOf(flags)).listTopics({ cursor });
+    for await (const page of pagesOf(async (cursor) => clientOf(apiOf(flags)).listTopics({ cursor })))
       topics.push(...page.topics);
-      cursor = page.nextCursor;
-    } while (cursor !== undefined);
     printResult(io, flags.output, { topics }, () => topicsText(topics));
   },
 });

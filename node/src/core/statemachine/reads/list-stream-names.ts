@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a page of the stream name index, skipping deleted and expired streams.
 import { compareBytes, fromUtf8, keyAfter, prefixEnd, utf8 } from '@shortlink/common/bytes.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeKvValue } from '../rows/kv-row.ts';
@@ -16,7 +17,6 @@ const pageMaxRows = 1000;
  * by continuing from this name.
  */
 const reservedEnd = `${reservedPrefix}~`;
-const minuteMs = 60_000;
 
 export function listStreams(
   tiers: Tiers,

@@ -2,6 +2,7 @@
 // Implements the operations on link history and the trash.
 import type { linkHistoryOperations } from '@shortlink/api/resources/link-history.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 import type { ShortUrls } from '../../../services/links/domains/short-urls.ts';
 import type { LinksService } from '../../../services/links/links.ts';
@@ -10,8 +11,6 @@ import type { SearchService } from '../../../services/links/search/search.ts';
 import type { Owners } from '../../../services/people/owners.ts';
 import type { Handlers } from '../request/handler.ts';
 import { linkJson } from './link-json.ts';
-
-const dayMs = 86_400_000;
 
 export function linkHistoryHandlers(
   { links, owners, search }: { readonly links: LinksService; readonly owners: Owners; readonly search: SearchService },

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether changes are being audited. Each shard's leader records events according to its own `events.keepDays`.
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { NodeStatus } from '../../../ports/admin.ts';
 import type { RingReport } from '../../../ports/ring-report.ts';
 
@@ -9,8 +10,6 @@ export interface AuditStatus {
   readonly keepDays: number;
   readonly problem: string | null;
 }
-
-const dayMs = 86_400_000;
 
 /** Nodes that send no heartbeats are ignored. */
 export function auditStatus(

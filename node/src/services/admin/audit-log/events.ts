@@ -4,6 +4,7 @@
 import { changeTypes, listMaxEvents } from '@shortlink/common/admin/audit-events.ts';
 import type { EventDetails, EventType } from '@shortlink/common/admin/audit-events.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { shorten } from '@shortlink/common/text/truncate.ts';
@@ -55,7 +56,6 @@ export interface EventPage {
 /** Each round examines four times as many rows as the last, so that a selective filter needs few requests. */
 const roundsMax = 4;
 const scanMaxRows = 4000;
-const hourMs = 3_600_000;
 const pendingMax = 256;
 const recordTimeoutMs = 30_000;
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides how long a deleted or expired link is kept.
+import { dayMs } from '@shortlink/common/durations.ts';
 import { isRemoval } from '../../../core/links/rows/link-history.ts';
 import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 
@@ -11,8 +12,6 @@ export interface LinkRetention {
   /** The value of `clock.holdLinksAfterMs`. If undefined, every retention hold includes links. */
   readonly holdLinksAfterMs?: number | undefined;
 }
-
-const dayMs = 86_400_000;
 
 export function retentionOf(links: { readonly historyDays: number; readonly keepExpiredDays: number }) {
   const { historyDays, keepExpiredDays: days } = links;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { expect } from 'vitest';
 import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
@@ -12,7 +13,6 @@ import type { ChunkClusterOptions } from '../../../cold/testing/chunk-cluster.ts
 import { during } from '../../../testing/large-messages.ts';
 import { putKey } from './keys.ts';
 
-const dayMs = 86_400_000;
 const call = { deadlineMs: Infinity, timeoutMs: 20_000 };
 
 /** Starts a cluster with a very long checkpoint interval, so that each backup must request its own checkpoint. */

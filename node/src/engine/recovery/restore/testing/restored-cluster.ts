@@ -2,6 +2,7 @@
 // Starts clusters with their services, and restores them in memory.
 import { defined } from '@shortlink/common/assert.ts';
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { MemoryBucket } from '../../../../../sim/object-store/memory-bucket.ts';
 import type { Report } from '../../../../core/access/stored-report.ts';
 import type { Webhook } from '../../../../core/access/stored-webhook.ts';
@@ -18,7 +19,6 @@ import type { RestoreOptions } from '../restore-cluster.ts';
 import type { RestoreContext } from '../restore-context.ts';
 import { restoreContext, restoreInMemory } from '../testing/restore-in-memory.ts';
 
-const dayMs = 86_400_000;
 export const url = 'https://example.com/';
 export const backupPolicy = { intervalMs: 0, verifyIntervalMs: 0, keepMs: dayMs };
 
