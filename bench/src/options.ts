@@ -74,7 +74,7 @@ const flags = {
   release: {
     kind: 'string',
     default: '',
-    help: 'The release to compare with instead of the latest (workloads: release, restart, sustained), to add to the comparison (workloads: analytics, import), or to measure instead of this checkout (workload: costs).',
+    help: 'The release to compare with instead of the latest (workloads: release, restart, sustained), to add to the comparison (workloads: analytics, import, event-reads), or to measure instead of this checkout (workload: costs).',
   },
   record: { kind: 'bool', default: false, help: 'Save the counts in bench/costs.json (workload: costs).' },
   kutt: { kind: 'string', default: '', help: 'Directory in which Kutt is installed (workload: shorteners).' },
@@ -228,7 +228,7 @@ export function usage(): string {
     '  analytics  time and exactness of reports over a year of clicks, compared with PostgreSQL',
     '  campaign   time and exactness of reports over --links visited links, in 512 MiB',
     '  events     CPU time of creates with and without the audit log',
-    '  event-reads  time to read pages of a large audit log',
+    '  event-reads  time to read pages of old events',
     '  event-size   bytes per event of the audit log, on a volume and in chunks',
     '  webhooks     events per second to a receiver that takes 50 ms',
     '  click-storage  CPU time, rows and bytes of committing and folding a day of clicks, in one process',

@@ -55,8 +55,16 @@ export class AuditedData implements Disposable {
     assert.deepEqual([teams.length, teams[0]?.name, teams[0]?.members], [1, team.name, team.members]);
     for (const code of this.#codes) {
       await assert.rejects(api.updateLink({ code, body: { disabled: false } }), { kind: 'link-blocked' });
-      const types = (await api.listEvents({ code })).events.map(({ type }) => type);
+      const { events } = await api.listEvents({ code });
+      const types = events.map(({ type }) => type);
       assert.deepEqual(types, ['link.created', 'link.transferred', 'link.blocked']);
+      // The first event has the owner from before the transfer.
+      assert.deepEqual([events[0]?.url, events[0]?.creatorId === creatorId], [url, false]);
+      const unchanged = await api.listEvents({ code: `${code}-unchanged` });
+      assert.deepEqual(
+        unchanged.events.map((event) => [event.type, event.url]),
+        [['link.created', url]],
+      );
       // A block that had lost its cause would be unconfirmed. The scan starts just before the link.
       const scan = {
         kind: 'owner',
@@ -85,6 +93,7 @@ export class AuditedData implements Disposable {
 async function blockLinks(api: Api.Methods, name: string): Promise<readonly string[]> {
   const codes = [`0-blocked-${name}`, `z-blocked-${name}`];
   for (const code of codes) {
+    await api.createLink({ body: { code: `${code}-unchanged`, url } });
     await api.createLink({ body: { code, url } });
     await api.transferLink({ body: { code, creatorId } });
     await api.blockLink({ body: { code } });

@@ -19,6 +19,7 @@ import {
   encodeGarbageRecord,
   encodeMergeRecord,
 } from '../../node/src/core/lifecycle/records-codec.ts';
+import { encodeRunMarks, RunMarks } from '../../node/src/core/links/chunk/run-marks.ts';
 import { addBlock, decodeClickRow, encodeClickRow } from '../../node/src/core/links/clicks/rows/click-cells.ts';
 import type { Cells } from '../../node/src/core/links/clicks/rows/click-cells.ts';
 import {
@@ -28,6 +29,7 @@ import {
   scanSegment,
   tagOf,
 } from '../../node/src/core/links/clicks/rows/click-records.ts';
+import { creationIn, encodeRunMark } from '../../node/src/core/links/events/link-origin.ts';
 import { decodeAttributes, encodeAttributes } from '../../node/src/core/links/rows/attribute-block.ts';
 import {
   decodeFormerDestinations,
@@ -35,10 +37,11 @@ import {
 } from '../../node/src/core/links/rows/former-destinations.ts';
 import { decodeVersion, encodeVersion } from '../../node/src/core/links/rows/link-history.ts';
 import type { LinkVersion } from '../../node/src/core/links/rows/link-history.ts';
-import { decodeLinkRow, encodeDeadLink, encodeLiveLink } from '../../node/src/core/links/rows/link-row.ts';
+import { decodeLinkRow, encodeDeadLink, encodeLiveLink, withRunMark } from '../../node/src/core/links/rows/link-row.ts';
 import { resultFromDedupRow, encodeDedupRow } from '../../node/src/core/statemachine/dedup-row.ts';
 import { decodeEntry, encodeEntry } from '../../node/src/core/statemachine/entry-codec.ts';
 import { BucketScanner } from '../../node/src/core/statemachine/rows/bucket-scanner.ts';
+import { decodeRun, encodeRun } from '../../node/src/core/statemachine/rows/event-run.ts';
 import { decodeIndexRow, encodeIndexRow } from '../../node/src/core/statemachine/rows/index-row.ts';
 import { decodeKvValue, encodeKvValue } from '../../node/src/core/statemachine/rows/kv-row.ts';
 import { decodeRecordRow, encodeRecordRow, recordTombstone } from '../../node/src/core/statemachine/rows/record-row.ts';
@@ -134,6 +137,28 @@ export const targets: readonly Target[] = [
       encodeDeadLink({ reason: 'expired', timeMs: 5, revision: 300 }),
     ],
     parse: (bytes) => decodeLinkRow('abc', bytes),
+    errors: ['DecodeError'],
+  },
+  {
+    name: 'marked-link-row',
+    samples: plausibleLinks(3).map((link) =>
+      withRunMark(encodeLiveLink({ ...link, ...attributes }), encodeRunMark({ keepMs: 9000, offsetMs: 300 })),
+    ),
+    parse: (bytes) => creationIn('abc', bytes),
+    errors: ['DecodeError'],
+  },
+  {
+    name: 'run-marks',
+    samples: [encodeRunMarks([Uint8Array.of(5), undefined, Uint8Array.of(6, 1)])],
+    parse: (bytes) => new RunMarks(bytes, 3).at(2),
+    errors: ['DecodeError'],
+  },
+  {
+    name: 'event-run',
+    samples: [
+      encodeRun([{ type: 'link.created', actor: 'ada', credential: 'key:1', revision: 299, code: utf8('abc') }], 300),
+    ],
+    parse: (value) => decodeRun({ value, revision: 300 }),
     errors: ['DecodeError'],
   },
   codecTarget('link-attributes', {

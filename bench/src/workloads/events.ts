@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the cost of the audit log: the CPU time of creates with and without events, the size of an event, and the
-// time to read one page of a large log.
+// time to read a page of old events.
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
@@ -9,14 +9,18 @@ import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Target } from '../load/target.ts';
 import type { Processes } from '../machine/processes.ts';
+import { untilQuiet } from '../machine/until-quiet.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
+import { defaultBuild, releaseBuild } from '../shortlink/build.ts';
+import type { Build } from '../shortlink/build.ts';
 import { putLeaderFirst } from '../shortlink/leadership.ts';
 import { httpCreateTarget } from '../shortlink/request-targets.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { gauge, storeBytes, uploadOnce } from '../shortlink/uploads.ts';
+import { smallCaches } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
 interface EventsPlan extends BenchPlan {
@@ -47,10 +51,11 @@ const workloads: readonly Workload[] = [
   },
 ];
 const warmUpRounds = 1;
-const reads = 21;
 
 export async function benchEventWrites(plan: EventsPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const clusters = await Promise.all(Object.values(setups).map(async (days, i) => start(plan, processes, days, i)));
+  const clusters = await Promise.all(
+    Object.values(setups).map(async (days, i) => start(plan, processes, days, { index: i })),
+  );
   await Promise.all(clusters.map(putLeaderFirst));
   const rows: string[][] = [];
   for (const { name, creates, create } of workloads) {
@@ -72,47 +77,68 @@ export async function benchEventWrites(plan: EventsPlan, processes: Processes): 
   return { text: renderTable(['creates', 'events', 'µs of CPU time in all nodes', 'ratio'], rows) };
 }
 
+type EventQuery = NonNullable<Parameters<Api.Methods['listEvents']>[0]>;
+
+/** A node whose links and events are all in chunks. `code` is one of its links. */
+interface OldLog {
+  readonly cluster: TestCluster;
+  readonly api: Api.Methods;
+  readonly code: string;
+}
+
+/** Each round continues where the previous one ended, so that no page is cached. */
+const readQueries: Readonly<Record<string, (log: OldLog) => EventQuery>> = {
+  '100, oldest first': () => ({}),
+  '100, newest first': () => ({ order: 'newest' }),
+  '1,000, oldest first': () => ({ limit: 1000 }),
+  'one link': ({ code }) => ({ code }),
+  'a filter without matches': () => ({ actor: 'nobody' }),
+};
+const eventsPerRound = 4000;
+
 export async function benchEventReads(plan: EventsPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const node = (await start(plan, processes, setups.on, 0)).node(0);
-  const { api } = connect({ nodes: [node.api] });
-  const parts = 10;
-  let [code, since] = ['', ''];
-  for (let part = 0; part < parts; part++) {
-    plan.progress(`creating links, ${part * parts}%`);
-    if (part === parts / 2) since = new Date().toISOString();
-    code = (await seedLinks(node, plan.links / parts, seed + part))[0]?.code ?? '';
+  const builds = [defaultBuild(), ...(plan.release === undefined ? [] : [await releaseBuild(plan.release)])];
+  const logs: OldLog[] = [];
+  for (const [i, build] of builds.entries()) {
+    plan.progress(`creating links in the ${build.name}`);
+    const cluster = await start(plan, processes, setups.on, { index: i, build, settings: smallCaches });
+    const node = cluster.node(0);
+    const [link] = await seedLinks(node, plan.links, seed);
+    await uploadOnce(node);
+    logs.push({ cluster, api: connect({ nodes: [node.api] }).api, code: defined(link, 'a link').code });
   }
-  const queries: Readonly<Record<string, Parameters<Api.Methods['listEvents']>[0]>> = {
-    oldest: {},
-    newest: { order: 'newest' },
-    'from the middle': { since },
-    'one link': { code },
-    '1,000 from the middle': { since, limit: 1000 },
-    'a filter without matches': { actor: 'nobody' },
-  };
+  await untilQuiet(logs.flatMap(({ cluster }) => cluster.pids()));
   const rows: string[][] = [];
-  for (const [name, query] of Object.entries(queries)) {
-    const timesMs: number[] = [];
-    for (let i = 0; i < reads; i++) {
-      const startMs = performance.now();
-      await api.listEvents(query);
-      timesMs.push(performance.now() - startMs);
+  for (const [name, queryOf] of Object.entries(readQueries)) {
+    plan.progress(name);
+    const contenders = logs.map((log) => pageReader(log, queryOf(log)));
+    await interleave(contenders, warmUpRounds);
+    for (const [i, rounds] of (await interleave(contenders, plan.rounds)).entries()) {
+      const medians = (['elapsedMs', 'cpuMs'] as const).map((figure) => median(rounds.map((round) => round[figure])));
+      rows.push([name, defined(builds[i], 'a build').name, ...medians.map((ms) => ms.toFixed(1))]);
     }
-    rows.push([name, median(timesMs).toFixed(1), Math.max(...timesMs).toFixed(1)]);
   }
-  plan.progress('exporting');
-  const startMs = performance.now();
-  let count = 0;
-  for (let page: Api.EventPage | undefined; page?.more !== false; count += page.events.length)
-    page = await api.listEvents({ type: ['link.created'], limit: 1000, cursor: page?.cursor });
-  if (count !== plan.links) throw new Error(`expected ${plan.links} link.created events, but found ${count}`);
-  const exported = `exported ${count} events in ${((performance.now() - startMs) / 1000).toFixed(1)} s`;
-  return { text: `${renderTable(['page of 100', 'median ms', 'max ms'], rows)}\n\n${exported}` };
+  return { text: renderTable(['page', 'program', 'ms', 'ms of CPU time in all nodes'], rows) };
+}
+
+/** Returns a function that reads one round of pages, and returns the average cost of a page. */
+function pageReader({ cluster, api }: OldLog, query: EventQuery): () => Promise<Record<'elapsedMs' | 'cpuMs', number>> {
+  const cpuMs = (): number => 1000 * defined(cpuSeconds(cluster.pids()), 'the CPU time from /proc');
+  const pages = query.actor === undefined ? eventsPerRound / (query.limit ?? 100) : 4;
+  let cursor: string | undefined;
+  return async () => {
+    const [startMs, startCpuMs] = [performance.now(), cpuMs()];
+    for (let i = 0; i < pages; i++) {
+      const page = await api.listEvents({ ...query, cursor });
+      cursor = page.more ? page.cursor : undefined;
+    }
+    return { elapsedMs: (performance.now() - startMs) / pages, cpuMs: (cpuMs() - startCpuMs) / pages };
+  };
 }
 
 export async function benchEventSize(plan: EventsPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const off = await storedBytes(plan, await start(plan, processes, setups.off, 0));
-  const on = await storedBytes(plan, await start(plan, processes, setups.on, 1));
+  const off = await storedBytes(plan, await start(plan, processes, setups.off, { index: 0 }));
+  const on = await storedBytes(plan, await start(plan, processes, setups.on, { index: 1 }));
   const rows = (['volume', 'chunks'] as const).map((place) => [
     place,
     (off[place] / plan.links).toFixed(1),
@@ -133,10 +159,23 @@ async function storedBytes(plan: EventsPlan, cluster: TestCluster): Promise<Reco
   return { volume, chunks: await gauge(node, 'shortlink_node_chunk_bytes_total', 'event="exported"') };
 }
 
-async function start(plan: EventsPlan, processes: Processes, keepDays: number, index: number): Promise<TestCluster> {
+async function start(
+  plan: EventsPlan,
+  processes: Processes,
+  keepDays: number,
+  {
+    index,
+    build = defaultBuild(),
+    settings = [],
+  }: { readonly index: number; readonly build?: Build; readonly settings?: readonly string[] },
+): Promise<TestCluster> {
   const location = { directory: join(plan.directory, String(index)), basePort: plan.basePort + 20 * index };
-  const settings = [`events.keepDays=${keepDays}`];
-  return startCluster(processes, { ...location, nodes: plan.nodes, settings });
+  return startCluster(processes, {
+    ...location,
+    nodes: plan.nodes,
+    build,
+    settings: [`events.keepDays=${keepDays}`, ...settings],
+  });
 }
 
 async function send(target: Target, clients: number, count: number): Promise<void> {

@@ -12,6 +12,9 @@ export class EventLedger {
   /** The changes of each link in order, as "TYPE@REVISION". */
   readonly #changesByCode = new Map<string, Set<string>>();
 
+  /** The URL with which each link was created. */
+  readonly #firstUrls = new Map<string, string>();
+
   constructor(violations: Violations) {
     this.#violations = violations;
   }
@@ -22,6 +25,10 @@ export class EventLedger {
 
   expect(code: string, type: EventType, revision: number): void {
     this.#changesByCode.set(code, (this.#changesByCode.get(code) ?? new Set<string>()).add(`${type}@${revision}`));
+  }
+
+  expectFirstUrl(code: string, url: string): void {
+    this.#firstUrls.set(code, url);
   }
 
   /** Stops tracking a link because the outcome of its last change is unknown. */
@@ -43,6 +50,11 @@ export class EventLedger {
       const expected = [...changes].join(' ');
       if (textOf(code) !== expected)
         return report(`${code} should have the events [${expected}], but the audit log has [${textOf(code)}]`);
+    }
+    for (const { type, subject, url } of events) {
+      const expected = type === 'link.created' ? this.#firstUrls.get(subject) : undefined;
+      if (expected !== undefined && url !== expected)
+        return report(`${subject} was created with the URL ${expected}, but its event has ${url}`);
     }
     if (new Set(events.map(({ id }) => id)).size < events.length) report('two events have the same ID');
   }

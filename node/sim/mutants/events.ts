@@ -12,7 +12,9 @@ export const eventMutants: readonly Mutant[] = [
     name: 'a transaction records no event',
     knownFrom: 'invariant EV-I1: every change to a link yields exactly one event',
     breaks: 'events once',
-    source: [{ file, from: "command.type === 'countVisit' ||", to: "command.type === 'atomicChange' ||" }],
+    source: [
+      { file, from: 'spec.links === undefined', to: "spec.links === undefined || command.type === 'atomicChange'" },
+    ],
     mutation: { profile },
   },
   {
@@ -20,6 +22,13 @@ export const eventMutants: readonly Mutant[] = [
     knownFrom: 'invariant EV-I1: a command that changes no row yields no event',
     breaks: 'events once',
     source: [{ file, from: 'equalBytes(old, row)', to: 'false' }],
+    mutation: { profile },
+  },
+  {
+    name: 'the first change of a link writes no origin',
+    knownFrom: 'invariant EV-I3: the event of a create survives the changes of its link',
+    breaks: 'events once',
+    source: [{ file, from: 'keepOrigin(context, command, fromUtf8(code), old);', to: '' }],
     mutation: { profile },
   },
   {

@@ -74,7 +74,10 @@ export class EventUsers {
     const listed = await this.#retry(node, async ({ links, deadlineMs }) =>
       links.list(query, { deadlineMs, consistency: 'linearizable' }),
     );
-    for (const { code, revision } of listed?.links ?? []) this.#ledger.expect(code, 'link.created', revision);
+    for (const { code, revision, url } of listed?.links ?? []) {
+      this.#ledger.expect(code, 'link.created', revision);
+      this.#ledger.expectFirstUrl(code, url);
+    }
     await this.#readToEnd(node, 'a new reader', [], undefined);
     await this.#readToEnd(node, 'the consumer', [...this.#consumed], this.#cursor);
   }
@@ -112,6 +115,7 @@ export class EventUsers {
       await callNode(this.#options, random.pick(nodes), async (gateway) => gateway.createBatch(links));
     }
     const code = `${random.pick(prefixes)}e${random.int(2 ** 30)}`;
+    this.#ledger.expectFirstUrl(code, urlOfStep(0));
     let [type, ifRevision]: [EventType, number] = ['link.created', 0];
     for (let number = 0; number < stepsPerLink && !this.#isStopped; number++) {
       const step = { code, number, ifRevision };
@@ -161,6 +165,10 @@ export class EventUsers {
   }
 }
 
+function urlOfStep(number: number): string {
+  return `https://example.com/step/${number}`;
+}
+
 function stepOf(url: string | undefined): number | undefined {
   const [, number] = /\/step\/(\d+)$/.exec(url ?? '') ?? [];
   return number === undefined ? undefined : Number(number);
@@ -170,7 +178,7 @@ function stepOf(url: string | undefined): number | undefined {
 async function change(gateway: Gateway, type: EventType, { code, number, ifRevision }: Step): Promise<number> {
   const { links, changes, deadlineMs } = gateway;
   const options = { deadlineMs, idempotencyKey: `${code} ${number}` };
-  const url = `https://example.com/step/${number}`;
+  const url = urlOfStep(number);
   if (type === 'link.created') return (await links.create({ code, url }, options)).revision;
   if (type === 'link.deleted') return links.delete(code, { ...options, ifRevision });
   if (type === 'link.restored') return (await links.restore(code, { ...options, ifRevision })).revision;

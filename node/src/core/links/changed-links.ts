@@ -83,6 +83,7 @@ const creatingCommands: ReadonlySet<Command['type']> = new Set([
   'createLinks',
   'importLink',
   'recordEvents',
+  'recordRuns',
 ]);
 
 /** Returns whether a log entry does nothing but create links whose codes were never used. */

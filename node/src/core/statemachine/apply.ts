@@ -77,8 +77,7 @@ function applyContent(
   tx.prefetch(keysOf(state, content.commands, tx));
   const hasher = openStateHash(state.stateHash);
   const context = { state, tx, term, hasher, entryTimeMs: content.timeMs, retentionMs: 0, linkExpiryMs: 0 };
-  const last = content.commands.at(-1);
-  const apply = last?.type === 'recordEvents' ? recordingEvents(last, applyCommand) : applyCommand;
+  const apply = recordingEvents(content.commands.at(-1), applyCommand);
   const results = content.commands.map((command) => {
     // An earlier command of the entry, such as `open`, may have changed the shard time.
     context.retentionMs = Math.min(state.timeMs, content.heldAtMs ?? Infinity);
@@ -111,7 +110,7 @@ function keysOf(state: ShardState, commands: readonly Command[], { scope }: Stat
   const keys: Uint8Array[] = [];
   for (const command of commands) {
     // Events are only written, never read.
-    if (command.type === 'recordEvents') continue;
+    if (command.type === 'recordEvents' || command.type === 'recordRuns') continue;
     for (const key of dedupKeysOf(command))
       for (const epoch of state.idempotencyEpochs) keys.push(idempotencyKey(scope, epoch, key));
     for (const { namespace, suffix } of specOf(command).rows(command))

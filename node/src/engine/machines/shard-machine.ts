@@ -242,7 +242,13 @@ export class ShardMachine implements Machine {
     const { scope, eventsKeepMs, random, map } = this.#options;
     const tier = { reader: this.#reader, scope, generations: this.#state.generations };
     const retention = { eventsKeepMs, eventExtensionMs: eventExtensionMs(map?.(), nowMs) };
-    return annotateCommands(commands, { tier, seenIndex: this.#writtenIndex, ...retention, random });
+    return annotateCommands(commands, {
+      tier,
+      state: this.#state,
+      seenIndex: this.#writtenIndex,
+      ...retention,
+      random,
+    });
   }
 
   /** Rejects the writes that do not fit. Commands that free space and lifecycle steps are always accepted. */

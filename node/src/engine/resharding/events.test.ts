@@ -6,12 +6,13 @@ import { isText } from '@shortlink/common/shape.ts';
 import { describe, expect, it, vi } from 'vitest';
 import { MemoryBucket } from '../../../sim/object-store/memory-bucket.ts';
 import { decodeCommand } from '../../core/statemachine/command-codec.ts';
-import { createLink, dedup, deleteLink, updateLink } from '../../core/statemachine/testing/commands.ts';
+import { createLink, createLinks, dedup, deleteLink, updateLink } from '../../core/statemachine/testing/commands.ts';
 import { auditStatus } from '../../services/admin/audit-log/audit-status.ts';
 import { EventService } from '../../services/admin/audit-log/events.ts';
 import type { EventPage, EventQuery } from '../../services/admin/audit-log/events.ts';
 import { jsonRecords } from '../../services/records/json-records.ts';
 import { newRecordStore } from '../../services/records/records.ts';
+import { ShardMachine } from '../machines/shard-machine.ts';
 import type { RestoreOptions } from '../recovery/restore/restore-cluster.ts';
 import { restoreContext, restoreInMemory } from '../recovery/restore/testing/restore-in-memory.ts';
 import { during } from '../testing/large-messages.ts';
@@ -102,6 +103,52 @@ describe.each([
   });
 });
 
+describe.each(['hot', 'cold'])('a %s run of events', (tier) => {
+  it('is divided by a split, and reunited by a merge (EV-I3)', async () => {
+    const cluster = await ReshardingCluster.start(tier === 'hot' ? hot : cold);
+    const codes = ['aaaa', 'zzzz', 'bbbb', 'yyyy'];
+    const batch = { ...createLinks(codes), actors: [{ name: 'ann', from: 0 }] };
+    await cluster.chunks.atRest(cluster.shards.write(1, [batch], timeout));
+    const { events } = await list(cluster);
+    expect(events).toMatchObject(
+      codes.map((code) => ({ subject: code, actor: 'ann', url: `https://example.com/${code}` })),
+    );
+    const { cursor } = await list(cluster, { limit: 1 });
+    const plans = [splitAt(1, 'm'), { kind: 'merge', shards: [2, 3] } as const, splitAt(4, 'b')];
+    for (const [i, plan] of plans.entries()) {
+      if (tier === 'cold') await cluster.makeCold();
+      await cluster.write(deleteLink(defined(codes[i], 'code')));
+      await cluster.complete(plan);
+      const types = ['link.created'] as const;
+      expect((await list(cluster, { types })).events).toEqual(events);
+      expect((await list(cluster, { types, cursor })).events).toEqual(events.slice(1));
+      expect((await list(cluster, { types, isNewestFirst: true })).events).toEqual(events.toReversed());
+      for (const event of events) expect((await list(cluster, { types, code: event.subject })).events).toEqual([event]);
+    }
+  });
+});
+
+it('events and cursors from before feature level 13 stay valid beside runs', async () => {
+  const cluster = await ReshardingCluster.start({ config: { eventsKeepMs, supportedLevel: 12 } });
+  await cluster.write(createLink('a'), createLink('b'));
+  const { events } = await list(cluster);
+  const { cursor } = await list(cluster, { limit: 1 });
+  const { chunks } = cluster;
+  await chunks.cluster.stop(0);
+  chunks.cluster.start(0, { supportedLevel: 13 });
+  chunks.restarted(0);
+  await chunks.untilAtRest('level 13', () => {
+    const machine = cluster.node.engine.replicas.byShard.get(1)?.machine;
+    return machine instanceof ShardMachine && machine.level === 13;
+  });
+  await cluster.write(createLink('c'));
+  await cluster.write(deleteLink('a'));
+  expect(await cluster.read({ type: 'runEvent', code: 'c' })).toMatchObject({ events: [{ subject: 'c' }] });
+  const later = [{ subject: 'c' }, { type: 'link.deleted' }];
+  expect((await list(cluster)).events).toMatchObject([...events, ...later]);
+  expect((await list(cluster, { cursor })).events).toMatchObject([events[1], ...later]);
+});
+
 it('a split also copies events and replacements that are recorded after the old shard has been scanned', async () => {
   const cluster = await ReshardingCluster.start(hot);
   await cluster.write(createLink('a'));
@@ -175,18 +222,19 @@ it('a node receives events through a snapshot, and the audit status reports if n
   await chunks.cluster.stop(2);
   await putRecords(cluster);
   for (let i = 0; i < 30; i++) await cluster.write(createLink(`link${i}`));
+  await cluster.write(deleteLink('link0'));
   await chunks.cluster.run(50);
   const { nodeId: node } = chunks.cluster.start(2, { eventsKeepMs: 0 });
   chunks.restarted(2);
   const before = replicaOf(2).machine;
-  await chunks.untilAtRest('the catch-up', () => replicaOf(2).machine.status().revision === 30 + kinds.length);
+  await chunks.untilAtRest('the catch-up', () => replicaOf(2).machine.status().revision === 31 + kinds.length);
   expect(replicaOf(2).machine, 'a snapshot replaces the state machine').not.toBe(before);
   const { events } = await list(cluster);
   const read = cluster.shards.read.bind(cluster.shards);
   vi.spyOn(cluster.shards, 'read').mockImplementation(async (shard, operations) =>
     read(shard, operations, { ...timeout, consistency: 'stale', node }),
   );
-  expect([events.length, (await list(cluster)).events]).toEqual([30, events]);
+  expect([events.length, (await list(cluster)).events]).toEqual([31, events]);
   expect(await getRecords(cluster)).toEqual(kinds);
   await chunks.cluster.run(50);
   expect(await status()).toMatchObject({

@@ -12,13 +12,17 @@ import { compareBytes, concatBytes, emptyBytes, fromUtf8 } from '@shortlink/comm
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { RetainedRows } from '../../core/chunk/rows/retained-rows.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
-import { inheritedClicks, namedAfterSource } from '../../core/links/clicks/rows/click-records.ts';
+import { isOrigin, originKey } from '../../core/links/events/link-origin.ts';
 import { historySuffix } from '../../core/links/rows/link-history.ts';
+import { earlierPlace } from '../../core/statemachine/commands/events/record-runs.ts';
 import { isIndexed, staleIndexRows } from '../../core/statemachine/commands/resharding/inherit-row.ts';
 import type { ReadResultOf, WantedRows } from '../../core/statemachine/reads/base/reads.ts';
 import { copyMaxRows } from '../../core/statemachine/reads/read-copies.ts';
 import { positionAfterNamespace, scanPositionOf, rowAtPosition } from '../../core/statemachine/rows/copied-row.ts';
 import type { CopiedRow, IndexTombstone, RowName } from '../../core/statemachine/rows/copied-row.ts';
+import { inheritedPart, namedAfterSource } from '../../core/statemachine/rows/divided-rows.ts';
+import { isRun, runKey, runKeys } from '../../core/statemachine/rows/event-run.ts';
+import type { RunPlace } from '../../core/statemachine/rows/event-run.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import { decodeKvValue } from '../../core/statemachine/rows/kv-row.ts';
 import { latin1 } from '../../core/statemachine/rows/point-id.ts';
@@ -131,6 +135,7 @@ export class Filler {
   async #readBacklog(): Promise<Backlog> {
     const rows = new Map<string, RowName>();
     const streams = new Set<string>();
+    let runsFrom: RunPlace | undefined;
     for (let after = this.#progress.index, reads = 1; ; reads++) {
       const { state, touched } = await this.#calls.read(this.#from, { type: 'copyState', after });
       if (touched === undefined)
@@ -138,8 +143,9 @@ export class Filler {
           `the log of shard ${this.#from} was compacted before it was copied; raise raft.compactBytes and raft.compactEntries`,
           true,
         );
-      for (const row of touched.rows.flatMap(withHistory)) rows.set(latin1(scanPositionOf(row)), row);
+      for (const row of touched.rows.flatMap(withCompanions)) rows.set(latin1(scanPositionOf(row)), row);
       for (const name of touched.streams) streams.add(name);
+      if (touched.runsFrom !== undefined) runsFrom = earlierPlace(runsFrom, touched.runsFrom);
       after = touched.index;
       const size = rows.size + streams.size;
       if (after < state.appliedIndex && size < backlogMaxRows && reads < logReadsMax) continue;
@@ -147,6 +153,7 @@ export class Filler {
       const wanted = [
         ...changed.filter((row) => this.#isCopied(row)).map((row): WantedRows => ({ kind: 'row', ...row })),
         ...[...streams].flatMap((name) => this.#tailOf(name)),
+        ...(runsFrom === undefined ? [] : this.#runsFrom(runsFrom)),
       ];
       return { state, index: after, size, wanted };
     }
@@ -175,6 +182,15 @@ export class Filler {
     const end = { ...first, suffix: streamBatchKey(name, Number.MAX_SAFE_INTEGER) };
     const lt = this.#isCopied(end) ? end.suffix : this.#progress.place.subarray(1);
     return [{ kind: 'tail', ...first, lt, afterRevision: this.#progress.revision }];
+  }
+
+  /** Like `#tailOf`, for new event runs. */
+  #runsFrom(place: RunPlace): readonly WantedRows[] {
+    const first = { namespace: namespaces.record, suffix: runKey(place) };
+    if (!this.#isCopied(first)) return [];
+    const { place: scanned } = this.#progress;
+    const isPassed = compareBytes(scanPositionOf({ ...first, suffix: runKeys.lt }), scanned) <= 0;
+    return [{ kind: 'range', ...first, lt: isPassed ? runKeys.lt : scanned.subarray(1) }];
   }
 
   /**
@@ -238,8 +254,11 @@ export class Filler {
   }
 
   async #inherit(copied: readonly CopiedRow[], revision: Revision, reached: Partial<FillProgress>): Promise<void> {
-    const divided = copied.flatMap((row) => inheritedClicks(row, (key) => inRange(this.#into, key)) ?? []);
-    // Segments keep their names over adopted chunks, because a tombstone must hide the segment there.
+    const divided = copied
+      .flatMap((row) => inheritedPart(row, (key) => inRange(this.#into, key)) ?? [])
+      // Runs and origins are deleted only after they have expired, so their absence needs no tombstone.
+      .filter((row) => row.value !== undefined || !(isRun(row) || isOrigin(row)));
+    // Segments and runs keep their names over adopted chunks, because a tombstone must hide them there.
     const rows = this.#isHot ? divided : divided.map((row) => namedAfterSource(row, this.#from));
     const stale = this.#isHot ? await this.#staleIndexRows(rows, revision) : [];
     const before = this.#progress;
@@ -288,12 +307,13 @@ function spanWithin({ start, end }: ShardInfo, span: BatchSpan | undefined): Bat
 }
 
 /**
- * Returns the row and, if it is a link, the link's history row. The two are recopied together, because the history must
- * not be in an older generation than the link.
+ * Returns the row and, if it is a link, the link's history and origin. The history must not be in an older generation
+ * than the link, and the log does not name the origin.
  */
-function withHistory(row: RowName): readonly RowName[] {
+function withCompanions(row: RowName): readonly RowName[] {
   if (row.namespace !== namespaces.link) return [row];
-  return [row, { namespace: namespaces.record, suffix: historySuffix(fromUtf8(row.suffix)) }];
+  const code = fromUtf8(row.suffix);
+  return [row, ...[historySuffix(code), originKey(code)].map((suffix) => ({ namespace: namespaces.record, suffix }))];
 }
 
 /**

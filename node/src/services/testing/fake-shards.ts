@@ -137,7 +137,7 @@ export class FakeShards implements Shards {
     if (prepared.kind !== 'prepared') throw new ServiceError('invalid', JSON.stringify(prepared));
     const tier = { reader: rows, scope, generations: state.generations };
     const settings = { eventsKeepMs: this.eventsKeepMs, random };
-    const annotated = annotateCommands(prepared.commands, { tier, seenIndex: state.appliedIndex, ...settings });
+    const annotated = annotateCommands(prepared.commands, { tier, state, seenIndex: state.appliedIndex, ...settings });
     const all = annotated.filter(({ type }) => this.notesOwners || type !== 'noteOwners');
     const data = encodeEntry({ timeMs: this.nowMs, idempotencyWindowMs: 600_000, commands: all });
     const tx = new StateTx(rows, scope);

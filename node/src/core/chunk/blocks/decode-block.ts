@@ -29,7 +29,7 @@ export function decodeBlock(bytes: Uint8Array, context: BlockContext): Block {
   const { codec, model, namespace, rowCount } = context;
   const reader = new ByteReader(bytes);
   const encoding = reader.uint8();
-  if (encoding === blockEncodings.links)
+  if (encoding === blockEncodings.links || encoding === blockEncodings.markedLinks)
     return new LinkBlock(bytes, rowCount, { codec, model: model.links, namespace });
   if (encoding === blockEncodings.indexRows) return new IndexBlock(reader, rowCount, { codec, namespace });
   if (encoding !== blockEncodings.rows) throw new DecodeError(`unknown block encoding ${encoding}`);

@@ -6,7 +6,7 @@ import type { ChunkRow } from './chunk-row.ts';
  * The first byte of a stored block, which determines its layout. The numbers are part of the format and must never be
  * reused.
  */
-export const blockEncodings = { rows: 1, links: 2, indexRows: 3 } as const;
+export const blockEncodings = { rows: 1, links: 2, indexRows: 3, markedLinks: 4 } as const;
 
 /** A block whose checksum is correct. Data is decoded on demand, so each method may throw DecodeError. */
 export interface Block {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Selects the rows of a split's target from the chunks of its source.
 import { concatBytes } from '@shortlink/common/bytes.ts';
-import { inheritedClicks } from '../../links/clicks/rows/click-records.ts';
+import { inheritedPart } from '../../statemachine/rows/divided-rows.ts';
 import { generationNamespaces, namespaces } from '../../statemachine/rows/keys.ts';
 import { inRange } from '../../statemachine/rows/routing-range.ts';
 import { routingKeyInChunk, suffixBounds } from '../../statemachine/rows/row-owner.ts';
@@ -43,6 +43,6 @@ export function partOfTarget(target: Target, row: ChunkRow): ChunkRow | undefine
   if (routingKey !== undefined) return inRange(target, routingKey) ? row : undefined;
   if (key[0] !== namespaces.record) return { key, value };
   const record = { namespace: namespaces.record, suffix: key.subarray(1), value };
-  const part = inheritedClicks(record, (series) => inRange(target, series))?.value;
+  const part = inheritedPart(record, (owner) => inRange(target, owner))?.value;
   return part && { key, value: part };
 }

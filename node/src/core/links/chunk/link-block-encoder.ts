@@ -12,6 +12,7 @@ import type { LinkColumn } from './link-block-layout.ts';
 import type { WritableLinkModel } from './link-model.ts';
 import { splitLinkValue } from './link-value.ts';
 import type { DeadLinkValue, LiveLinkValue } from './link-value.ts';
+import { encodeRunMarks } from './run-marks.ts';
 import { isPrefixEncodable } from './url-prefixes.ts';
 
 /**
@@ -52,6 +53,8 @@ class LinkBlockEncoder {
   readonly #attributes = new ByteWriter();
   /** The keys, values and creator names that do not fit in a column, in row order. */
   readonly #others = new ByteWriter();
+  /** The run mark of each live row. */
+  readonly #runMarks: (Uint8Array | undefined)[] = [];
   #firstCode: number | undefined;
   #lastCode = 0;
 
@@ -74,7 +77,9 @@ class LinkBlockEncoder {
   finish(compression: Compression): Uint8Array {
     const kinds = [...new Set(this.#kinds)].sort((a, b) => this.#uses(b) - this.#uses(a) || a - b);
     this.#columns.kind = this.#kinds.map((kind) => kinds.indexOf(kind));
-    const writer = new ByteWriter().uint8(blockEncodings.links);
+    const writer = new ByteWriter();
+    if (this.#runMarks.every((mark) => mark === undefined)) writer.uint8(blockEncodings.links);
+    else writer.uint8(blockEncodings.markedLinks).bytes(encodeRunMarks(this.#runMarks));
     writer
       .uint8(this.#codeLength)
       .varint(this.#firstCode ?? 0)
@@ -107,6 +112,7 @@ class LinkBlockEncoder {
     const { revision, createRevision, createdAtMs, updatedAtMs, expiresAtMs, creator, url } = parts;
     const isChanged = revision !== createRevision || updatedAtMs !== createdAtMs;
     this.#kinds.push(parts.flags | keyBit | (isChanged ? linkKinds.changed : 0));
+    this.#runMarks.push(parts.runMark);
     const columns = this.#columns;
     columns.createRevision.push(createRevision);
     columns.createdAt.push(zigzag(createdAtMs - timeline.timeOf(createRevision)));

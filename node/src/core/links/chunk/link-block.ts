@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { compareBytes, concatBytes, copyBytes, newBytes } from '@shortlink/common/bytes.ts';
+import { blockEncodings } from '../../chunk/format/block.ts';
 import type { Block } from '../../chunk/format/block.ts';
 import type { ChunkCodec } from '../../chunk/format/chunk-codec.ts';
 import { chunkLimits } from '../../chunk/format/chunk-limits.ts';
@@ -14,6 +15,7 @@ import { LinkColumns } from './link-columns.ts';
 import type { ReadableLinkModel } from './link-model.ts';
 import { LinkTexts } from './link-texts.ts';
 import { joinLinkValue } from './link-value.ts';
+import { RunMarks } from './run-marks.ts';
 
 /** The chunk-level data needed to decode a link block. */
 export interface LinkBlockContext {
@@ -34,6 +36,8 @@ export class LinkBlock implements Block {
   readonly #columns: LinkColumns;
   readonly #urlBytes: number;
   readonly #frame: Uint8Array;
+  readonly #storedMarks: Uint8Array | undefined;
+  #lazyMarks: RunMarks | undefined;
   #lazyTexts: LinkTexts | undefined;
   #lazyCodes: Float64Array | undefined;
 
@@ -42,6 +46,7 @@ export class LinkBlock implements Block {
     const reader = new ByteReader(bytes, 1);
     this.rowCount = rowCount;
     this.#context = context;
+    this.#storedMarks = bytes[0] === blockEncodings.markedLinks ? reader.bytes() : undefined;
     this.#codeLength = reader.uint8();
     if (this.#codeLength > codeMaxDigits) throw new DecodeError(`invalid code length ${this.#codeLength}`);
     this.#firstCode = reader.varint();
@@ -130,12 +135,14 @@ export class LinkBlock implements Block {
       (kind & linkKinds.hasExpiry) === 0 ? undefined : timeOf(createdAtMs, columns.valueOf('expiresAt', row));
     if (revision > Number.MAX_SAFE_INTEGER || updatedAtMs < createdAtMs)
       throw new DecodeError('a link has an invalid revision or update time');
-    const url = this.#texts().urlOf(columns.valueIndexOf('createRevision', row));
+    const liveIndex = columns.valueIndexOf('createRevision', row);
+    const url = this.#texts().urlOf(liveIndex);
     const creator = this.#creatorOf(row);
     return joinLinkValue(
       {
         kind: 'live',
         flags,
+        runMark: this.#runMarkOf(liveIndex),
         createRevision,
         revision,
         createdAtMs,
@@ -147,6 +154,12 @@ export class LinkBlock implements Block {
       },
       copy,
     );
+  }
+
+  #runMarkOf(liveIndex: number): Uint8Array | undefined {
+    if (this.#storedMarks === undefined) return undefined;
+    this.#lazyMarks ??= new RunMarks(this.#storedMarks, this.#columns.countOf('createRevision'));
+    return this.#lazyMarks.at(liveIndex);
   }
 
   #creatorOf(row: number): Uint8Array {

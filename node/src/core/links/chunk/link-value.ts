@@ -8,9 +8,13 @@ import { copyBytes } from '@shortlink/common/bytes.ts';
 /** The flags of a link row. */
 export const linkFlags = { dead: 1, expired: 2, hasExpiry: 4, disabled: 8, hasAttributes: 128 } as const;
 
+/** A flag that is not among the `flags` of the parts, because `runMark` implies it. */
+const hasRunMark = 32;
+
 export interface LiveLinkValue {
   readonly kind: 'live';
   readonly flags: number;
+  readonly runMark: Uint8Array | undefined;
   readonly createRevision: number;
   readonly revision: number;
   readonly createdAtMs: number;
@@ -57,7 +61,9 @@ export function joinLinkValue(parts: LinkValue, copy: (bytes: Uint8Array) => Uin
 const scratch = new ByteWriter();
 
 function writeLinkValue(writer: ByteWriter, parts: LinkValue): void {
-  writer.uint8(rowVersion).uint8(parts.flags);
+  writer.uint8(rowVersion);
+  if (parts.kind === 'live' && parts.runMark !== undefined) writer.uint8(parts.flags | hasRunMark).bytes(parts.runMark);
+  else writer.uint8(parts.flags);
   if (parts.kind === 'dead') {
     writer.varint(parts.revision).varint(parts.timeMs);
     return;
@@ -77,7 +83,8 @@ function sizeOf(parts: LinkValue): number {
   const revisions = varintSize(createRevision) + varintSize(parts.revision - createRevision);
   const times = varintSize(createdAtMs) + varintSize(parts.updatedAtMs - createdAtMs);
   const expiry = expiresAtMs === undefined ? 0 : varintSize(expiresAtMs);
-  return 2 + revisions + times + expiry + textSize(parts.creator) + textSize(parts.url) + textSize(attributes);
+  const texts = textSize(parts.runMark) + textSize(parts.creator) + textSize(parts.url) + textSize(attributes);
+  return 2 + revisions + times + expiry + texts;
 }
 
 function textSize(bytes: Uint8Array | undefined): number {
@@ -87,7 +94,7 @@ function textSize(bytes: Uint8Array | undefined): number {
 function readParts(reader: ByteReader): LinkValue | undefined {
   const version = reader.uint8();
   const flags = reader.uint8();
-  const known = (flags & dead) === 0 ? hasExpiry | disabled | hasAttributes : dead | expired;
+  const known = (flags & dead) === 0 ? hasExpiry | disabled | hasRunMark | hasAttributes : dead | expired;
   if (version !== rowVersion || (flags & ~known) !== 0) return undefined;
   const parts = (flags & dead) === 0 ? readLive(reader, flags) : readDead(reader, flags);
   reader.end();
@@ -95,6 +102,7 @@ function readParts(reader: ByteReader): LinkValue | undefined {
 }
 
 function readLive(reader: ByteReader, flags: number): LiveLinkValue | undefined {
+  const runMark = (flags & hasRunMark) === 0 ? undefined : reader.bytes();
   const createRevision = reader.varint();
   const revision = createRevision + reader.varint();
   const createdAtMs = reader.varint();
@@ -106,7 +114,8 @@ function readLive(reader: ByteReader, flags: number): LiveLinkValue | undefined 
   if (!Number.isSafeInteger(revision) || !areTimes(createdAtMs, updatedAtMs, expiresAtMs ?? 0)) return undefined;
   return {
     kind: 'live',
-    flags,
+    flags: flags & ~hasRunMark,
+    runMark,
     createRevision,
     revision,
     createdAtMs,

@@ -144,7 +144,7 @@ it('records an event for a change even if the same log entry then closes the sha
 it('requests no events for a log entry if events are disabled or no link changes', () => {
   const { memory: reader, scope, state } = new TestShard();
   const tier = { reader, scope, generations: state.generations };
-  const context = { tier, seenIndex: 0, eventsKeepMs: keepMs, random };
+  const context = { tier, state, seenIndex: 0, eventsKeepMs: keepMs, random };
   const links = [createLink('a')];
   const keys = [kvPut('a', 'v')];
   expect(annotateCommands(links, context)).toHaveLength(2);

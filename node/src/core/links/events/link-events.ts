@@ -2,35 +2,27 @@
 // Derives the audit log's events from the effects of commands. In an audited entry, the link rows that a command names
 // are compared before and after it is applied, and each row that differs yields one event in the same write batch. A
 // rejected command or a retry changes no row and therefore yields none. A new command needs no code here, unless it
-// has its own event type.
-import type { EventType } from '@shortlink/common/admin/audit-events.ts';
+// has its own event type. Read `change-event.ts` next, and `statemachine/rows/event-run.ts` for the events of new links.
 import { equalBytes, fromUtf8, toHex } from '@shortlink/common/bytes.ts';
-import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
-import type { Destination } from '@shortlink/common/links/link-destinations.ts';
 import type { Random } from '@shortlink/common/random.ts';
-import { actorAt } from '../../statemachine/commands/base/actors.ts';
 import { findRow, NewRows } from '../../statemachine/commands/base/apply-context.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
 import type { ColdLookupResult } from '../../statemachine/commands/base/cold-lookup.ts';
 import { putEvent } from '../../statemachine/commands/events/event-rows.ts';
 import { eventIdAt } from '../../statemachine/commands/events/record-events.ts';
 import type { RecordEvents } from '../../statemachine/commands/events/record-events.ts';
+import type { RecordRuns } from '../../statemachine/commands/events/record-runs.ts';
+import { replaceRecord } from '../../statemachine/commands/records/record-rows.ts';
 import { isMaintenance, specOf } from '../../statemachine/commands/table.ts';
 import type { Command } from '../../statemachine/commands/table.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
-import { ownerHash } from '../../statemachine/rows/event-row.ts';
-import type { AuditEvent } from '../../statemachine/rows/event-row.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
-import { clickEventLevel } from '../../stored-levels.ts';
+import type { PointRow } from '../../statemachine/rows/keys.ts';
 import { codeOfRow } from '../codes/code-list.ts';
-import { findVersions } from '../commands/history-rows.ts';
-import { changedFields } from '../rows/changed-fields.ts';
-import { decodeLinkRow, linkIn, revisionOf } from '../rows/link-row.ts';
-import type { LinkRow } from '../rows/link-row.ts';
-import type { Link } from '../rows/link.ts';
-
-/** From this level, every event of a link has its creator ID. Below it, only a change of the owner has. */
-const namedOwnerLevel = 13;
+import { decodeLinkLife, runMarkOf } from '../rows/link-row.ts';
+import { changeEvent, removedLink, runMember } from './change-event.ts';
+import { originKey, originOf } from './link-origin.ts';
+import { RunWriter } from './run-writer.ts';
 
 type ApplyCommand = (context: ApplyContext, command: Command) => CommandResult;
 
@@ -40,9 +32,37 @@ export function withEvents(
   settings: Pick<RecordEvents, 'keepMs' | 'hasDestinations'>,
   random: Pick<Random, 'bytes'>,
 ): readonly Command[] {
-  const codes = commands.flatMap(linksOf).map(({ code }) => fromUtf8(code));
+  const codes = codesOf(commands);
   if (codes.length === 0) return commands;
   return [...commands, { type: 'recordEvents', id: toHex(random.bytes(10)), codes, ...settings }];
+}
+
+/** Like `withEvents`, with `recordRuns`. */
+export function withRuns(
+  commands: readonly Command[],
+  settings: Pick<RecordRuns, 'keepMs' | 'from'>,
+  random: Pick<Random, 'bytes'>,
+): readonly Command[] {
+  const codes = codesOf(commands.filter((command) => !onlyCreates(command)));
+  if (codes.length === 0 && !commands.some(onlyCreates)) return commands;
+  return [...commands, { type: 'recordRuns', id: toHex(random.bytes(10)), codes, ...settings }];
+}
+
+/** Returns the origins that applying the command may write, which its `rows` do not name. */
+export function originRowsOf(command: Command): readonly PointRow[] {
+  if (onlyCreates(command)) return [];
+  return codesOf([command]).map((code) => ({ namespace: namespaces.record, suffix: originKey(code) }));
+}
+
+/** Whether the only link rows that the command can write are those of live links with codes that were never used. */
+function onlyCreates(command: Command): boolean {
+  if (command.type === 'createLink') return !command.reuseDeadCodes;
+  if (command.type === 'importLink') return command.link !== undefined && command.link.expiresAtMs === undefined;
+  return command.type === 'createLinks';
+}
+
+function codesOf(commands: readonly Command[]): readonly string[] {
+  return commands.flatMap(linksOf).map(({ code }) => fromUtf8(code));
 }
 
 /** A link that a command may change. `item` is its index in a batch. */
@@ -60,101 +80,104 @@ function linksOf(command: Command): readonly NamedLink[] {
     }
     return links;
   }
-  // A visit only reads its link, and resharding only copies links.
-  if (
-    command.type === 'countVisit' ||
-    command.type === 'addCounts' ||
-    command.type === 'appendClicks' ||
-    command.type === 'foldClicks' ||
-    isMaintenance(command)
-  )
-    return [];
-  // An expired link has had its event, whatever retention does to its row.
-  if (command.type === 'recordEvents' || command.type === 'retainExpired') return [];
+  const spec = specOf(command);
+  // A visit only reads its link, resharding only copies links, and retention only changes a link that has expired.
+  if (spec.links === undefined) return [];
   // Any other command changes at most one link, because all of its rows have one routing key.
-  const row = specOf(command)
-    .rows(command)
-    .find(({ namespace }) => namespace === namespaces.link);
+  const row = spec.rows(command).find(({ namespace }) => namespace === namespaces.link);
   return row === undefined ? [] : [{ code: row.suffix, item: 0 }];
 }
 
+/** How an entry is audited. */
+interface Audit {
+  readonly command: RecordEvents | RecordRuns;
+  readonly runs: RunWriter | undefined;
+  /** The number of event IDs that the earlier commands have reserved. */
+  reserved: number;
+}
+
 /**
- * Wraps `apply` for the commands of one audited entry. Events are written right after their command, because a later
- * command of the entry may close the shard.
+ * Wraps `apply` for the commands of one entry, which ends with `last`. An entry that is not audited still writes
+ * origins, because its links may have been created while the audit log was on.
  */
-export function recordingEvents(audit: RecordEvents, apply: ApplyCommand): ApplyCommand {
-  let reserved = 0;
+export function recordingEvents(last: Command | undefined, apply: ApplyCommand): ApplyCommand {
+  const runs = last?.type === 'recordRuns' ? new RunWriter(last.keepMs) : undefined;
+  const isAudited = last?.type === 'recordEvents' || last?.type === 'recordRuns';
+  const audit = isAudited ? { command: last, runs, reserved: 0 } : undefined;
   return (context, command) => {
-    const links = linksOf(command);
-    if (links.length === 0) return apply(context, command);
-    const first = reserved;
-    reserved += links.length;
-    const cold = coldLookupOf(command);
-    const before = links.map(({ code }) => storedRow(context, code, cold));
-    const hasOwners = context.state.level >= clickEventLevel;
-    const removed = hasOwners ? removedLink(context, command, before[0]) : undefined;
-    const result = apply(context, command);
-    const rows = new NewRows(context);
-    for (const [i, { code, item }] of links.entries()) {
-      const old = before[i];
-      const row = storedRow(context, code, cold);
-      const subject = audit.codes[first + i];
-      if (row === undefined || subject === undefined || (old !== undefined && equalBytes(old, row))) continue;
-      const after = decodeLinkRow(subject, row);
-      const oldRow = old && decodeLinkRow(subject, old);
-      const { type, revision, fields, url, creatorId } = describeChange(command, oldRow, after);
-      const oldLink = (oldRow && linkIn(oldRow)) ?? removed;
-      const link = linkIn(after) ?? oldLink;
-      const { name: actor, credential, isRestricted } = actorAt(command, item) ?? {};
-      const otherDestinations = audit.hasDestinations === true ? otherDestinationsOf(after, type) : undefined;
-      // Webhooks do not receive imports by default, which must not let a member hide a destination from a scanner.
-      const isCreate = type === 'link.imported' && isRestricted === true && (url ?? otherDestinations) !== undefined;
-      const named = hasOwners && type !== 'link.purged' ? link : undefined;
-      const event: AuditEvent = {
-        id: eventIdAt(audit, first + i),
-        type: isCreate ? 'link.created' : type,
-        timeMs: context.state.timeMs,
-        offsetMs: context.state.correction?.offsetMs,
-        revision,
-        actor,
-        credential,
-        subject,
-        fields,
-        url,
-        otherDestinations,
-        creatorId: ownerIn(context, named, creatorId),
-        externalId: named?.externalId,
-        owners: hasOwners && link !== undefined ? ownersOf(link, oldLink) : undefined,
-      };
-      putEvent(rows, event, audit.keepMs);
+    // A maintenance command may close the shard, seal its generation or correct its time.
+    if (runs !== undefined && (command === last || isMaintenance(command))) runs.flush(context);
+    if (onlyCreates(command)) {
+      if (audit === undefined) return apply(context, command);
+      if (runs !== undefined) return applyCreates(context, command, apply, runs);
     }
-    rows.count();
-    return result;
+    return applyChanges(context, command, apply, audit);
   };
 }
 
-function ownerIn({ state }: ApplyContext, link: Link | undefined, newOwner: string | undefined): string | undefined {
-  return state.level >= namedOwnerLevel ? link?.creatorId : newOwner;
+/** New links are recognized by their revisions, so no row is read before the command, and none is decoded. */
+function applyCreates(context: ApplyContext, command: Command, apply: ApplyCommand, runs: RunWriter): CommandResult {
+  const before = context.state.revision;
+  const result = apply(context, command);
+  for (const { code, item } of linksOf(command)) {
+    const row = storedRow(context, code, undefined);
+    // A batch can name a code twice.
+    if (row === undefined || runMarkOf(row) !== undefined) continue;
+    const { revision } = decodeLinkLife(row);
+    if (revision > before) runs.add(context, runMember(command, item, code, revision), row);
+  }
+  return result;
 }
 
-/** A tombstone has no owner, so the commands that change one take the link from its history. */
-function removedLink(context: ApplyContext, command: Command, stored: Uint8Array | undefined): Link | undefined {
-  if (stored === undefined || (command.type !== 'purgeLink' && command.type !== 'blockLink')) return undefined;
-  return findVersions(context, command, decodeLinkRow(command.code, stored))[0]?.link;
+function applyChanges(
+  context: ApplyContext,
+  command: Command,
+  apply: ApplyCommand,
+  audit: Audit | undefined,
+): CommandResult {
+  const links = linksOf(command);
+  if (links.length === 0) return apply(context, command);
+  const cold = coldLookupOf(command);
+  const before = links.map(({ code }) => storedRow(context, code, cold));
+  const removed = audit && removedLink(context, command, before[0]);
+  const result = apply(context, command);
+  const rows = new NewRows(context);
+  for (const [i, { code, item }] of links.entries()) {
+    const old = before[i];
+    const row = storedRow(context, code, cold);
+    if (row === undefined || (old !== undefined && equalBytes(old, row))) continue;
+    keepOrigin(context, command, fromUtf8(code), old);
+    if (audit === undefined) continue;
+    const { command: settings, runs, reserved } = audit;
+    const { isDead, revision } = decodeLinkLife(row);
+    const subject = settings.codes[reserved + i];
+    if (runs !== undefined && old === undefined && !isDead) {
+      runs.add(context, runMember(command, item, code, revision), row);
+    } else if (subject !== undefined) {
+      const hasDestinations = settings.type === 'recordRuns' || settings.hasDestinations === true;
+      const change = {
+        command,
+        item,
+        id: eventIdAt(settings, reserved + i),
+        subject,
+        old,
+        row,
+        removed,
+        hasDestinations,
+      };
+      putEvent(rows, changeEvent(context, change), settings.keepMs);
+    }
+  }
+  rows.count();
+  if (audit !== undefined) audit.reserved += links.length;
+  return result;
 }
 
-/** An earlier link with the same code is another link, whose owner must not learn of this one. */
-function ownersOf(link: Link, old: Link | undefined): readonly number[] {
-  const isTransfer = old?.createRevision === link.createRevision && old.creatorId !== link.creatorId;
-  return isTransfer ? [ownerHash(link.creatorId), ownerHash(old.creatorId)] : [ownerHash(link.creatorId)];
-}
-
-/** Returns undefined for a tombstone that redirects nowhere. */
-function otherDestinationsOf(row: LinkRow, type: EventType): readonly Destination[] | undefined {
-  const link = type === 'link.expired' ? undefined : linkIn(row);
-  if (link !== undefined) return destinationsOf(link).filter(({ field }) => field !== 'url');
-  const { expiredUrl } = row.kind === 'live' ? row.link : (row.dead.block ?? row.dead);
-  return expiredUrl === undefined ? undefined : destinationsOf({ expiredUrl });
+/** `old` is the row that the command has replaced. A purge keeps only what it leaves of an event. */
+function keepOrigin(context: ApplyContext, command: Command, code: string, old: Uint8Array | undefined): void {
+  const origin = originOf(code, old, command.type === 'purgeLink');
+  if (origin !== undefined && origin.expiresAtMs > context.retentionMs)
+    replaceRecord(context, originKey(code), undefined, { ...origin, revision: context.state.revision });
 }
 
 function coldLookupOf(command: Command): ColdLookupResult | undefined {
@@ -169,40 +192,4 @@ function storedRow(
 ): Uint8Array | undefined {
   const found = findRow(context, namespaces.link, code, cold);
   return found === 'lookAgain' ? undefined : found.value;
-}
-
-/** The event types that cannot be derived from the rows. */
-const typesOfCommands: Partial<Record<Command['type'], EventType>> = {
-  importLink: 'link.imported',
-  restoreLink: 'link.restored',
-  purgeLink: 'link.purged',
-  collectExpired: 'link.expired',
-  expireLink: 'link.expired',
-};
-
-function ownTypeOf(command: Command): EventType | undefined {
-  if (command.type === 'blockLink') return command.blocked ? 'link.blocked' : 'link.unblocked';
-  if (command.type === 'createLinks' && command.chosen?.isImport === true) return 'link.imported';
-  if (command.type === 'replaceLink' && command.restores) return 'link.restored';
-  return typesOfCommands[command.type];
-}
-
-function describeChange(
-  command: Command,
-  before: LinkRow | undefined,
-  after: LinkRow,
-): Pick<AuditEvent, 'type' | 'revision' | 'fields' | 'url' | 'creatorId'> {
-  const type = ownTypeOf(command);
-  const old = before && linkIn(before);
-  const link = linkIn(after);
-  if (link === undefined || type === 'link.expired')
-    return { type: type ?? 'link.deleted', revision: revisionOf(after), fields: [] };
-  const { revision, url } = link;
-  if (old === undefined || revision === link.createRevision)
-    return { type: type ?? 'link.created', revision, fields: [], url };
-  const fields = changedFields(link, old);
-  if (link.creatorId === old.creatorId) return { type: type ?? 'link.updated', revision, fields, url };
-  // A subscriber to updates must not miss a new destination because an import also changed the owner.
-  const isUpdate = command.type === 'replaceLink' && fields.length > 1;
-  return { type: isUpdate ? 'link.updated' : 'link.transferred', revision, fields, url, creatorId: link.creatorId };
 }

@@ -37,8 +37,9 @@ const expired = 2;
 const hasExpiry = 4;
 const disabled = 8;
 const hasLink = 16;
+const hasRunMark = 32;
 const hasAttributes = 128;
-const allBits = dead | expired | hasExpiry | disabled | hasLink | hasAttributes;
+const allBits = dead | expired | hasExpiry | disabled | hasLink | hasRunMark | hasAttributes;
 
 export function encodeLiveLink(link: Link): Uint8Array {
   const attributes = encodeAttributes(link);
@@ -67,6 +68,20 @@ export function encodeNewLink(link: NewLinkRow, revision: Revision, createdAtMs:
   return writer.varint(revision).varint(0).varint(createdAtMs).varint(0).raw(link.tail).finish();
 }
 
+/**
+ * Adds a run mark to the row of a live link; see `events/link-origin.ts`. Decoding skips the mark, so every change of
+ * the link drops it.
+ */
+export function withRunMark(row: Uint8Array, mark: Uint8Array): Uint8Array {
+  const flags = defined(row[1], 'flags of a link row') | hasRunMark;
+  return new ByteWriter().uint8(formatVersion).uint8(flags).bytes(mark).raw(row.subarray(2)).finish();
+}
+
+/** @throws DecodeError */
+export function runMarkOf(row: Uint8Array): Uint8Array | undefined {
+  return ((row[1] ?? 0) & (dead | hasRunMark)) === hasRunMark ? new ByteReader(row, 2).bytes() : undefined;
+}
+
 export function encodeLinkRow(row: LinkRow): Uint8Array {
   return row.kind === 'live' ? encodeLiveLink(row.link) : encodeDeadLink(row.dead);
 }
@@ -87,9 +102,7 @@ export function encodeDeadLink(row: DeadLink): Uint8Array {
 /** @throws DecodeError */
 export function decodeLinkRow(code: string, value: Uint8Array): LinkRow {
   const reader = new ByteReader(value);
-  expectVersion(reader, formatVersion, 'link row');
-  const flags = reader.uint8();
-  if ((flags & ~allBits) !== 0) throw new DecodeError(`link row with unknown flags ${flags}`);
+  const flags = readFlags(reader);
   if ((flags & hasLink) !== 0) return readKept(reader, code, flags);
   return (flags & dead) === 0 ? { kind: 'live', link: readLive(reader, code, flags) } : readDead(reader, flags);
 }
@@ -101,12 +114,20 @@ export function decodeLinkLife(value: Uint8Array): {
   readonly expiresAtMs: number | undefined;
 } {
   const reader = new ByteReader(value);
-  expectVersion(reader, formatVersion, 'link row');
-  const flags = reader.uint8();
-  if ((flags & ~allBits) !== 0) throw new DecodeError(`link row with unknown flags ${flags}`);
+  const flags = readFlags(reader);
   if ((flags & dead) !== 0) return { isDead: true, revision: reader.varint(), expiresAtMs: undefined };
   const { revision, expiresAtMs } = readLiveNumbers(reader, flags);
   return { isDead: false, revision, expiresAtMs };
+}
+
+/** Also skips the run mark. */
+function readFlags(reader: ByteReader): number {
+  expectVersion(reader, formatVersion, 'link row');
+  const flags = reader.uint8();
+  const known = (flags & dead) === 0 ? allBits : allBits & ~hasRunMark;
+  if ((flags & ~known) !== 0) throw new DecodeError(`link row with unknown flags ${flags}`);
+  if ((flags & hasRunMark) !== 0) reader.skip(reader.varint());
+  return flags;
 }
 
 function readLive(reader: ByteReader, code: string, flags: number): Link {

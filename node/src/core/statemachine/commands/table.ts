@@ -29,6 +29,7 @@ import type { CommandSpec } from './base/command-spec.ts';
 import { correctTime } from './correct-time.ts';
 import { appendEvent } from './events/append-event.ts';
 import { recordEvents } from './events/record-events.ts';
+import { recordRuns } from './events/record-runs.ts';
 import { kvBatch } from './kv/kv-batch.ts';
 import { kvDelete } from './kv/kv-delete.ts';
 import { kvPut } from './kv/kv-put.ts';
@@ -116,6 +117,7 @@ const commands = {
   expireLink,
   noteOwners,
   recordEvents,
+  recordRuns,
   appendEvent,
   kvPut,
   kvDelete,

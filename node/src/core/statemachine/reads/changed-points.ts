@@ -14,7 +14,13 @@ import { hotGetMany } from '../state/generations.ts';
 import type { HotTier } from '../state/generations.ts';
 import type { ChangedPoint } from './base/change-log.ts';
 
-const recordCommands = new Set<Command['type']>(['addCounts', 'appendClicks', 'foldClicks', 'recordEvents']);
+const recordCommands = new Set<Command['type']>([
+  'addCounts',
+  'appendClicks',
+  'foldClicks',
+  'recordEvents',
+  'recordRuns',
+]);
 
 /**
  * Returns the commands of the log entries that follow index `after` and precede the first entry passed to `add`.

@@ -3,9 +3,11 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { earlierPlace } from '../commands/events/record-runs.ts';
 import { dedupKeysOf, specOf } from '../commands/table.ts';
 import { readCopiedRow, readRowName, writeCopiedRow, writeRowName } from '../rows/copied-row.ts';
 import type { RowName } from '../rows/copied-row.ts';
+import type { RunPlace } from '../rows/event-run.ts';
 import { namespaces, shardStateKey } from '../rows/keys.ts';
 import {
   readList,
@@ -51,6 +53,7 @@ function touchedAfter(after: number, applied: number, entries: ReadContext['entr
   if (page === undefined) return undefined;
   const rows: RowName[] = [];
   const streams = new Set<string>();
+  let runsFrom: RunPlace | undefined;
   let [index, bytes] = [after, 0];
   for (const commands of page) {
     for (const command of commands) {
@@ -60,20 +63,22 @@ function touchedAfter(after: number, applied: number, entries: ReadContext['entr
         bytes += row.suffix.length;
       }
       for (const { name } of spec.appends?.(command) ?? []) streams.add(name);
+      if (command.type === 'recordRuns') runsFrom = earlierPlace(runsFrom, command.from);
       for (const suffix of dedupKeysOf(command)) rows.push({ namespace: namespaces.idempotency, suffix });
     }
     index++;
     if (rows.length >= touchedMaxRows || bytes >= touchedMaxBytes) break;
   }
-  return { index, rows, streams: [...streams] };
+  return { index, rows, streams: [...streams], runsFrom };
 }
 
 export const copyStateResult: ResultSpec<ReadResultOf<'copyState'>> = {
   number: 51,
   write(writer, { state, touched }) {
-    writeOptional(writer.bytes(encodeShardState(state)), touched, ({ index, rows, streams }) => {
+    writeOptional(writer.bytes(encodeShardState(state)), touched, ({ index, rows, streams, runsFrom }) => {
       writeList(writer.varint(index), rows, writeRowName);
       writeList(writer, streams, (_, name) => void writer.text(name));
+      if (runsFrom !== undefined) writer.varint(runsFrom.positionMs).varint(runsFrom.revision);
     });
   },
   read: (reader) => ({
@@ -83,6 +88,7 @@ export const copyStateResult: ResultSpec<ReadResultOf<'copyState'>> = {
       index: reader.varint(),
       rows: readList(reader, readRowName),
       streams: readList(reader, () => reader.text()),
+      runsFrom: reader.remaining === 0 ? undefined : { positionMs: reader.varint(), revision: reader.varint() },
     })),
   }),
 };

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Specifies the read of a page of a shard's events, in the order of their positions (`eventPosition`).
+// Specifies the read of a page of a shard's events, in the order of their positions (`eventPosition`). It merges the
+// index of events with the event runs.
 import { eventTypes } from '@shortlink/common/admin/audit-events.ts';
-import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { eventsOf, runEventOf, scanRuns } from '../../links/reads/run-events.ts';
+import type { EventRow, RunEvent } from '../../links/reads/run-events.ts';
 import { clickIndexPrefix, decodeEvent, encodeEvent } from '../rows/event-row.ts';
+import type { AuditEvent } from '../rows/event-row.ts';
 import { getUint64, namespaces } from '../rows/keys.ts';
 import { decodeRecordRow, unexpired } from '../rows/record-row.ts';
 import {
@@ -21,6 +25,7 @@ import type { HotPage, HotScan } from '../state/generations.ts';
 import { matchesEvent, noEvents, rangesOf } from './base/event-page.ts';
 import type { EventsRead, EventsResult } from './base/event-page.ts';
 import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ReadOpOf } from './base/reads.ts';
 import { scanRows } from './base/tiers.ts';
 import type { Tiers } from './base/tiers.ts';
 
@@ -57,10 +62,9 @@ export const eventsRead: ReadSpec<EventsRead> = {
     // and some of them may be in a generation that this read does not know.
     const isApplied = ({ key }: HotPage['rows'][number]): boolean => getUint64(key, 8) <= state.revision;
     const rows = page.rows.filter(isApplied);
-    const events = rows.flatMap(({ value }) => {
-      const record = unexpired(decodeRecordRow(value), state.heldAtMs ?? state.timeMs);
-      return record === undefined ? [] : [decodeEvent(record.value)];
-    });
+    const { events, examined } = matchingEvents(tiers, rows, operation, state.heldAtMs ?? state.timeMs);
+    if (examined < rows.length)
+      return { kind: 'events', events, first: rows[0]?.key, last: rows[examined - 1]?.key, more: true };
     const last = (reverse ? page.rows : rows).at(-1)?.key;
     // A reader that has caught up also passes the other range, so that it gets no old events if it selects more types.
     const passes = !reverse && !page.more && rows.length === page.rows.length && changes !== clicks;
@@ -68,7 +72,7 @@ export const eventsRead: ReadSpec<EventsRead> = {
     const other = passes ? (changes ? scanClicks : scanChanges)(tiers, rest).rows.find(isApplied)?.key : undefined;
     return {
       kind: 'events',
-      events: events.filter((event) => matchesEvent(operation, event)),
+      events,
       first: rows[0]?.key,
       last: other !== undefined && (last === undefined || compareBytes(last, other) < 0) ? other : last,
       more: page.more && (reverse || rows.length === page.rows.length),
@@ -76,8 +80,61 @@ export const eventsRead: ReadSpec<EventsRead> = {
   },
 };
 
+export const runEventRead: ReadSpec<ReadOpOf<'runEvent'>> = {
+  number: 78,
+  write: (writer, { code }) => void writer.text(code),
+  read: (reader) => ({ type: 'runEvent', code: reader.text() }),
+  revealedLink: ({ code }) => ({ code }),
+  routingKey: ({ code }) => utf8(code),
+  execute({ code }, tiers, { state }) {
+    const found = runEventOf(tiers, code);
+    return found && unexpired(found.run, state.heldAtMs ?? state.timeMs)
+      ? { ...noEvents, events: [found.event] }
+      : noEvents;
+  },
+};
+
+/**
+ * Returns the retained events that match, among the first `examined` rows. An event of a run costs a lookup of its link.
+ * Callers examine about twice as many rows as they need events, so the page ends after half as many lookups.
+ */
+function matchingEvents(
+  tiers: Tiers,
+  rows: readonly EventRow[],
+  operation: EventsRead,
+  timeMs: number,
+): { readonly events: readonly AuditEvent[]; readonly examined: number } {
+  const matches: { readonly row: number; readonly event?: AuditEvent }[] = [];
+  const wanted: RunEvent[] = [];
+  let examined = 0;
+  for (const { value, inRun } of rows) {
+    if (2 * wanted.length >= operation.limit) break;
+    const row = examined++;
+    const record = unexpired(inRun?.run ?? decodeRecordRow(value), timeMs);
+    if (record === undefined) continue;
+    if (inRun === undefined) {
+      const event = decodeEvent(record.value);
+      if (matchesEvent(operation, event)) matches.push({ row, event });
+    } else if (matchesEvent(operation, inRun.member)) {
+      matches.push({ row });
+      wanted.push(inRun);
+    }
+  }
+  const completed = eventsOf(tiers, wanted).values();
+  const events: AuditEvent[] = [];
+  let bytes = 0;
+  for (const { row, event = completed.next().value } of matches) {
+    if (bytes > limits.rangePageMaxBytes) return { events, examined: row };
+    if (event === undefined) continue;
+    events.push(event);
+    bytes += (event.otherDestinations ?? []).reduce((sum, { url }) => sum + url.length, event.url?.length ?? 0);
+  }
+  return { events, examined };
+}
+
 function scanChanges(tiers: Tiers, scan: HotScan): HotPage {
-  return scanRows(tiers, namespaces.eventByTime, { ...scan, lt: scan.lt ?? clickIndexPrefix });
+  const indexed = scanRows(tiers, namespaces.eventByTime, { ...scan, lt: scan.lt ?? clickIndexPrefix });
+  return mergePages([indexed, scanRuns(tiers, scan)], scan);
 }
 
 /** The bounds of `scan` and the keys of the result are positions. */

@@ -28,7 +28,7 @@ import {
   entryChecksumResult,
 } from './change-reads.ts';
 import { copyRowsRead, copyRowsResult, copyStateRead, copyStateResult } from './copy-reads.ts';
-import { eventsRead, eventsResult } from './event-reads.ts';
+import { eventsRead, eventsResult, runEventRead } from './event-reads.ts';
 import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './kv-reads.ts';
 import { recordRangeRead, recordRead, recordsRead, recordsResult, storedRecordsRead } from './record-reads.ts';
 import { coldResult, lifecycleRead, lifecycleResult, movedResult, notFoundResult } from './shard-reads.ts';
@@ -54,6 +54,7 @@ const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   trash: trashRead,
   uncollected: uncollectedRead,
   events: eventsRead,
+  runEvent: runEventRead,
   stream: streamRead,
   streams: streamsRead,
   lifecycle: lifecycleRead,

@@ -37,6 +37,8 @@ export const recordKinds = {
   dismissal: 36,
   event: 40,
   eventPurge: 41,
+  eventRun: 42,
+  linkOrigin: 43,
   webhook: 50,
   webhookCursor: 51,
   scimUser: 70,

@@ -10,11 +10,12 @@ import { decodeRecordRow, recordKinds, recordRoutingKey } from './record-row.ts'
 import { reminderOf, remindersPrefix } from './stream-index.ts';
 import { streamPoint } from './stream-keys.ts';
 
-/** Record kinds that have no routing key. They are copied for every target shard; see also `inheritedClicks`. */
+/** Record kinds that have no routing key. They are copied for every target shard; see also `inheritedPart`. */
 const sharedRecordKinds: readonly number[] = [
   recordKinds.countWriter,
   recordKinds.clickSegment,
   recordKinds.clickFloor,
+  recordKinds.eventRun,
 ];
 
 /** Returns the routing key of a row, or undefined if every target shard needs the row. */

@@ -74,6 +74,13 @@ export const recordCommand: fc.Arbitrary<Command> = fc.oneof(
     { requiredKeys: ['type', 'id', 'keepMs', 'codes'] },
   ),
   fc.record({
+    type: fc.constant('recordRuns'),
+    id: eventId,
+    keepMs: limit,
+    codes: fc.array(text, { maxLength: 3 }),
+    from: fc.record({ positionMs: fc.nat(), revision: fc.nat() }),
+  }),
+  fc.record({
     type: fc.constant('appendEvent'),
     dedup,
     keepMs: limit,
@@ -171,6 +178,7 @@ export const recordRead: fc.Arbitrary<ReadOp> = fc.oneof(
     actor: orUndefined(text),
     types: fc.array(eventType, { maxLength: 2 }),
   }),
+  fc.record({ type: fc.constant('runEvent'), code: text }),
   fc.record({ type: fc.constant('record'), key }),
   fc.record({ type: fc.constant('records'), gte: bytes, limit }),
   fc.record({ type: fc.constant('recordRange'), gte: bytes, lt: bytes }),

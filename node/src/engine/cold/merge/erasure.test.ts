@@ -23,6 +23,7 @@ import { linearizable, ReshardingCluster, timeout } from '../../resharding/testi
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
 import { during } from '../../testing/large-messages.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
+import { findExpiredEvents } from './find-expired-events.ts';
 
 const minuteMs = 60_000;
 let requests = 7_000_000;
@@ -207,6 +208,23 @@ it('expired events are erased from every object, even if no merge is due', async
   await idleFor(chunks, 4 * 60, 5);
   expect(mentions(await contents(chunks), 'to-go')).toEqual([]);
   expect(await read(chunks.cluster, engineAt(chunks.cluster, 0), 'a')).toMatchObject({ kind: 'link' });
+});
+
+it("a link's origin is found once it has expired, even in a chunk whose events have not", async () => {
+  const cluster = await ReshardingCluster.start({ config: { eventsKeepMs: 120 * minuteMs }, sealAfterBytes: 2 ** 30 });
+  const { chunks } = cluster;
+  const startMs = chunks.cluster.nowMs;
+  await cluster.write(create('a', 'https://example.com/first'));
+  await cluster.upload();
+  chunks.cluster.nowMs += 60 * minuteMs;
+  await cluster.write({ ...updateLink('a', { url: 'https://example.com/second' }), dedup: dedup() });
+  await cluster.upload();
+  const { records } = await cluster.lifecycle(1);
+  const foundAt = async (minutes: number): Promise<number> => {
+    chunks.cluster.nowMs = startMs + minutes * minuteMs;
+    return (await during(chunks, findExpiredEvents(cluster.node.context, records.chunks))).length;
+  };
+  expect([records.chunks.length, await foundAt(110), await foundAt(130)]).toEqual([2, 0, 2]);
 });
 
 it.each([

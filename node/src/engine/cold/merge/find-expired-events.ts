@@ -4,16 +4,34 @@ import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import { clickIndexPrefix, decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
-import { decodeRecordRow, unexpired } from '../../../core/statemachine/rows/record-row.ts';
+import { decodeRecordRow, recordKinds, unexpired } from '../../../core/statemachine/rows/record-row.ts';
+import type { RecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { rowsOfChunk } from '../read/rows-of-chunk.ts';
 
+interface EventRange {
+  readonly gte: Uint8Array;
+  readonly lt: Uint8Array;
+  /** Returns true if no later record of the range expires before this one. */
+  readonly isOldest: (record: RecordRow, nowMs: number) => boolean;
+}
+
+/** Events that a wrong clock has dated in the future can precede expired ones. */
+function isPast({ value }: RecordRow, nowMs: number): boolean {
+  return !isFuture(decodeEvent(value).timeMs, nowMs);
+}
+
 const firstClickKey = Uint8Array.of(namespaces.eventByTime, ...clickIndexPrefix);
-/** Each range of the index is in time order. */
-const ranges = [
-  { gte: Uint8Array.of(namespaces.eventByTime), lt: firstClickKey },
-  { gte: firstClickKey, lt: Uint8Array.of(namespaces.eventByTime + 1) },
-] as const;
+const ranges: readonly EventRange[] = [
+  { gte: Uint8Array.of(namespaces.eventByTime), lt: firstClickKey, isOldest: isPast },
+  { gte: firstClickKey, lt: Uint8Array.of(namespaces.eventByTime + 1), isOldest: isPast },
+  // Runs do not record their dates, and the origins that follow them are ordered by code, so both are read in full.
+  {
+    gte: Uint8Array.of(namespaces.record, recordKinds.eventRun),
+    lt: Uint8Array.of(namespaces.record, recordKinds.linkOrigin + 1),
+    isOldest: () => false,
+  },
+];
 
 /**
  * Returns the names of the chunks whose oldest event has expired. Ordinary merges rarely reach the oldest run, so it
@@ -23,24 +41,23 @@ const ranges = [
 export async function findExpiredEvents(context: ChunkContext, chunks: readonly ChunkRecord[]): Promise<string[]> {
   const found: string[] = [];
   for (const chunk of chunks)
-    if ((await startsExpired(context, chunk, ranges[0])) || (await startsExpired(context, chunk, ranges[1])))
+    for (const range of ranges) {
+      if (!(await hasExpired(context, chunk, range))) continue;
       found.push(chunk.object.name);
+      break;
+    }
   return found;
 }
 
-async function startsExpired(
-  context: ChunkContext,
-  chunk: ChunkRecord,
-  range: (typeof ranges)[number],
-): Promise<boolean> {
+async function hasExpired(context: ChunkContext, chunk: ChunkRecord, range: EventRange): Promise<boolean> {
   const { firstKey, lastKey } = chunk.object;
   if (compareBytes(lastKey, range.gte) < 0 || compareBytes(firstKey, range.lt) >= 0) return false;
   for await (const rows of rowsOfChunk(context, chunk, [range])) {
-    // Events that a wrong clock has dated in the future can precede expired ones.
-    const oldest = rows
-      .map(({ value }) => decodeRecordRow(value))
-      .find((record) => record !== undefined && !isFuture(decodeEvent(record.value).timeMs, context.clock.nowMs()));
-    if (oldest !== undefined) return unexpired(oldest, context.clock.nowMs()) === undefined;
+    const nowMs = context.clock.nowMs();
+    for (const record of rows.flatMap(({ value }) => decodeRecordRow(value) ?? [])) {
+      if (unexpired(record, nowMs) === undefined) return true;
+      if (range.isOldest(record, nowMs)) return false;
+    }
   }
   return false;
 }

@@ -2,6 +2,8 @@
 // Reads the rows that may have changed since the last checkpoint, in key order and with bounded memory.
 import { compareBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
+import { isOrigin } from '../../../core/links/events/link-origin.ts';
+import { runKey, runKeys } from '../../../core/statemachine/rows/event-run.ts';
 import type { PointRow } from '../../../core/statemachine/rows/keys.ts';
 import { idempotencyKey, keySuffix, namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { decodeKvValue, encodeKvValue } from '../../../core/statemachine/rows/kv-row.ts';
@@ -49,10 +51,10 @@ function* pagesOf(found: Iterable<Lookup>): Generator<readonly ChunkRow[]> {
   yield page;
 }
 
-function* lookUp(snapshot: ShardSnapshot, { points, appended }: TouchedRows): Generator<Lookup> {
+function* lookUp(snapshot: ShardSnapshot, { points, appended, runsFrom }: TouchedRows): Generator<Lookup> {
   yield* pointRows(snapshot, namespaces.link, points);
   yield* pointRows(snapshot, namespaces.kv, points);
-  yield* pointRows(snapshot, namespaces.record, points);
+  yield* mergeSorted(pointRows(snapshot, namespaces.record, points), newRuns(snapshot, runsFrom));
   yield* mergeSorted(pointRows(snapshot, namespaces.stream, points), appendedBatches(snapshot, appended));
 }
 
@@ -83,8 +85,18 @@ function* pointRows(
       : encodeKvValue({ value: undefined, createRevision: revision, revision, version: 0 });
   const reader = new HotRowReader(snapshot, namespace);
   const suffixes = points.filter((point) => point.namespace === namespace).map(({ suffix }) => suffix);
-  for (const suffix of suffixes.sort(compareBytes))
-    yield { key: chunkKey(namespace, suffix), value: reader.get(suffix) ?? tombstone };
+  for (const suffix of suffixes.sort(compareBytes)) {
+    // Few changes write an origin, and it is deleted only after it has expired, so it needs no tombstone.
+    const value = reader.get(suffix) ?? (isOrigin({ namespace, suffix }) ? undefined : tombstone);
+    yield { key: chunkKey(namespace, suffix), value };
+  }
+}
+
+function* newRuns(snapshot: ShardSnapshot, from: TouchedRows['runsFrom']): Generator<Lookup> {
+  if (from === undefined) return;
+  const range = { gte: runKey(from), lt: runKeys.lt };
+  for (const { key, value } of new HotRowReader(snapshot, namespaces.record).range(range, Infinity))
+    yield { key: chunkKey(namespaces.record, key), value };
 }
 
 /**
@@ -106,8 +118,8 @@ function* appendedBatches(snapshot: ShardSnapshot, appended: TouchedRows['append
 }
 
 /**
- * Merges two sorted sequences without duplicates. A stream batch with a deleted message may appear in both sequences,
- * with the same value.
+ * Merges two sorted sequences without duplicates. A run, or a stream batch with a deleted message, may appear in both
+ * sequences, with the same value.
  */
 function* mergeSorted(left: Iterator<Lookup, void>, right: Iterable<Lookup>): Generator<Lookup> {
   let next = left.next();

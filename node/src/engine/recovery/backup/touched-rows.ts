@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the links and keys that log entries may have changed since the last checkpoint.
 import { copyBytes } from '@shortlink/common/bytes.ts';
+import { originRowsOf } from '../../../core/links/events/link-events.ts';
+import { earlierPlace } from '../../../core/statemachine/commands/events/record-runs.ts';
 import { dedupKeysOf, specOf } from '../../../core/statemachine/commands/table.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
+import type { RunPlace } from '../../../core/statemachine/rows/event-run.ts';
 import type { PointRow } from '../../../core/statemachine/rows/keys.ts';
 import { latin1, pointId } from '../../../core/statemachine/rows/point-id.ts';
 import type { KvReader } from '../../../ports/kv-engine.ts';
@@ -16,6 +19,8 @@ export interface TouchedRows {
   readonly dedupKeys: readonly Uint8Array[];
   /** The number of appended messages, by stream name. */
   readonly appended: ReadonlyMap<string, number>;
+  /** Set if there may be new event runs, which are then at this place or after it. */
+  readonly runsFrom?: RunPlace | undefined;
 }
 
 /** The keys of a long range are collected in batches of this size, which limits the memory that a checkpoint needs. */
@@ -50,6 +55,7 @@ class TouchedSet implements TouchedRows {
   readonly #points = new Map<string, PointRow>();
   readonly #dedupKeys = new Map<string, Uint8Array>();
   readonly appended = new Map<string, number>();
+  runsFrom: RunPlace | undefined;
 
   get size(): number {
     return this.#points.size + this.#dedupKeys.size;
@@ -76,6 +82,8 @@ class TouchedSet implements TouchedRows {
       // Copy the keys, so that the entry's buffer can be freed.
       for (const point of specOf(command).rows(command))
         this.#points.set(pointId(point), { ...point, suffix: copyBytes(point.suffix) });
+      for (const point of originRowsOf(command)) this.#points.set(pointId(point), point);
+      if (command.type === 'recordRuns') this.runsFrom = earlierPlace(this.runsFrom, command.from);
       for (const { name, count } of specOf(command).appends?.(command) ?? [])
         this.appended.set(name, (this.appended.get(name) ?? 0) + count);
       for (const key of dedupKeysOf(command)) this.#dedupKeys.set(latin1(key), copyBytes(key));

@@ -2,8 +2,8 @@
 // Finds the rows in which stored states differ. Most rows are in chunks that all states have, and those cannot cause a
 // difference. Only the other objects are therefore scanned, and the common ones are asked for the keys that this finds.
 import { defined } from '@shortlink/common/assert.ts';
-import { compareBytes, concatBytes, emptyBytes, equalBytes, utf8 } from '@shortlink/common/bytes.ts';
-import { alignRows, prefixOf, tableRows } from './state-rows.ts';
+import { concatBytes, emptyBytes, equalBytes, utf8 } from '@shortlink/common/bytes.ts';
+import { alignRows, overlaps, prefixOf, tableRows } from './state-rows.ts';
 import type { AlignedRow, Span, StateRows, Table } from './state-rows.ts';
 import { digestOf, newerValue, RowLookup } from './stored-rows.ts';
 import type { Source } from './stored-rows.ts';
@@ -39,9 +39,7 @@ export async function* differingRows(
 
 /** Returns the objects that belong to every shard that overlaps the span. */
 function commonSources(states: readonly StateRows[], span: Span): readonly Source[] {
-  const startsBeforeEnd = ({ start }: Span, { end }: Span): boolean =>
-    end === undefined || compareBytes(start, end) < 0;
-  const [first, ...others] = states.flat().filter((one) => startsBeforeEnd(one, span) && startsBeforeEnd(span, one));
+  const [first, ...others] = states.flat().filter((one) => overlaps(one, span));
   const digests = others.map(({ sources }) => new Set(sources.map(digestOf)));
   return first?.sources.filter((source) => digests.every((some) => some.has(digestOf(source)))) ?? [];
 }

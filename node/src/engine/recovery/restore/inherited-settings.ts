@@ -6,9 +6,10 @@ import { hasFields, isListOf, isText } from '@shortlink/common/shape.ts';
 import { isWebhook } from '../../../core/access/stored-webhook.ts';
 import { readShape } from '../../../core/cluster/map-codec.ts';
 import { decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
+import { decodeRun } from '../../../core/statemachine/rows/event-run.ts';
 import { decodeRecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
-import { tableRows } from './state-rows.ts';
+import { runRows, tableRows } from './state-rows.ts';
 import type { StateRows } from './state-rows.ts';
 
 const hasLastBackup = hasFields<{ last: { clusterId: string } }>({
@@ -30,12 +31,20 @@ export async function pausedWebhooks(state: StateRows, changed?: Uint8Array): Pr
 export async function wasOpen(state: StateRows): Promise<boolean> {
   for (const kind of ['apiKey', 'user'] as const) if ((await valuesOf(state, kind).next()).done !== true) return false;
   let hasAnonymous = false;
-  for await (const value of valuesOf(state, 'event')) {
-    const { credential } = decodeEvent(value);
+  for await (const credential of credentialsIn(state)) {
     if (credential === anonymous) hasAnonymous = true;
     else if (credential !== undefined) return false;
   }
   return hasAnonymous;
+}
+
+async function* credentialsIn(state: StateRows): AsyncGenerator<string | undefined> {
+  for await (const value of valuesOf(state, 'event')) yield decodeEvent(value).credential;
+  for (const shard of state)
+    for await (const rows of runRows(shard)) {
+      const runs = rows.flatMap(({ value }) => decodeRecordRow(value) ?? []);
+      yield* new Set(runs.flatMap(decodeRun).map(({ credential }) => credential));
+    }
 }
 
 /** A restored cluster inherits its source's record, so only a backup of this cluster counts. */

@@ -35,6 +35,7 @@ const recordRules = {
   seriesBucket: { erased: 'clicks' },
   clickRow: { erased: 'clicks' },
   event: { erased: 'redacted' },
+  linkOrigin: { erased: 'redacted' },
   externalId: { erased: 'unlisted' },
 
   // These grant nothing. The provider's decisions take effect through `user` and `deactivation`.
@@ -47,6 +48,9 @@ const recordRules = {
   // The heads and the purge markers hide the erased clicks in these, until a merge drops them.
   clickSegment: rolledBack,
   clickFloor: rolledBack,
+
+  // A run has no field that a purge erases.
+  eventRun: rolledBack,
 
   // These index other rows, or record the progress of work on them.
   indexEntry: rolledBack,

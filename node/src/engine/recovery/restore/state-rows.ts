@@ -45,6 +45,12 @@ export function rowsOfState(context: RestoreContext, shards: readonly StoredShar
   return shards.map((shard) => ({ ...shard.info, sources: sourcesOf(context, shard, target) }));
 }
 
+export function overlaps(a: Span, b: Span): boolean {
+  const startsBeforeEnd = ({ start }: Span, { end }: Span): boolean =>
+    end === undefined || compareBytes(start, end) < 0;
+  return startsBeforeEnd(a, b) && startsBeforeEnd(b, a);
+}
+
 export function prefixOf(table: Table): Uint8Array {
   return table === 'link' ? Uint8Array.of(namespaces.link) : Uint8Array.of(namespaces.record, recordKinds[table]);
 }
@@ -61,6 +67,11 @@ export async function* tableRows(state: StateRows, table: Table, span: Span = al
     for await (const rows of newestRows(shard.sources, { gte, lt }, shard.hotRows?.({ gte, lt })))
       yield rows.map(({ key, value }) => ({ key: key.subarray(prefix.length), value }));
   }
+}
+
+/** Like `tableRows` for the event runs of one shard, whose IDs do not start with a routing key. */
+export function runRows(shard: StateRows[number]): SortedRows {
+  return tableRows([{ ...shard, ...allKeys }], 'eventRun');
 }
 
 /** Yields every key of the inputs once, in order. */

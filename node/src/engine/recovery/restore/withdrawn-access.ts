@@ -331,8 +331,10 @@ class NewerHistory {
   async #firstMissingWriteMs(): Promise<number> {
     const { restored, nowMs } = this.#comparison;
     let firstMs = Infinity;
-    for (const table of ['link', 'event'] as const) {
-      for await (const rows of alignRows([tableRows(restored, table), tableRows(this.rows, table)])) {
+    for (const table of ['link', 'event', 'linkOrigin'] as const) {
+      // An origin dates the creation of a link that has since been deleted.
+      const compared = table === 'linkOrigin' ? 'link' : table;
+      for await (const rows of alignRows([tableRows(restored, table), tableRows(this.rows, compared)])) {
         for (const { id, values } of rows) {
           const [own, other] = values;
           if (own === undefined || other !== undefined) continue;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds what newer states have withdrawn from the links of a restored shard: blocks, protections, used visits and purges.
 // A link that only a newer state has is restored as a deleted link, which reserves its code and lets its owner undelete it.
+import { equalBytes } from '@shortlink/common/bytes.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
+import { originOf } from '../../../core/links/events/link-origin.ts';
 import { individualCause, withBlock } from '../../../core/links/rows/blocked-link.ts';
 import { encodeHistory, versionsOf } from '../../../core/links/rows/link-history.ts';
 import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
@@ -28,7 +30,7 @@ import type { ChangedRow } from './hot-rows.ts';
 import { keptProtections, protectionKinds } from './link-protections.ts';
 import type { BanFinder } from './link-protections.ts';
 import { kindsWith } from './record-rules.ts';
-import { changedRecord, changedRow } from './row-changes.ts';
+import { changedRecord, changedRow, keyOf } from './row-changes.ts';
 import type { Change, RecordContent, RowPlace, WithdrawalKind } from './row-changes.ts';
 import type { AlignedRow, Span, StateRows, Table } from './state-rows.ts';
 
@@ -85,8 +87,24 @@ export async function* linkChanges(
       if (forks.some((fork, i) => revisionIn(i + 1) > revisionIn(0) && !precedes(fork, row.id, revisionIn(i + 1))))
         erased.owners.add(row.id);
     }
-    yield rows.flatMap((row) => changeOf(comparison, row, erased.codes) ?? []);
+    yield rows.flatMap((row) => {
+      const change = changeOf(comparison, row, erased.codes);
+      return change === undefined ? [] : withOrigin(change, row, erased.codes.has(row.id));
+    });
   }
+}
+
+/** Adds the link's origin if the change is the first to replace its row, as a command would. */
+function withOrigin(change: Change, aligned: AlignedRow, isPurged: boolean): Change {
+  const { id } = aligned;
+  const origin = originOf(id, valueIn(aligned, 0, 'link'), isPurged);
+  if (origin === undefined) return change;
+  const rows = (revision: Revision): readonly ChangedRow[] => {
+    const changed = change.rows(revision);
+    if (!changed.some(({ key }) => equalBytes(key, keyOf('link', id)))) return changed;
+    return [...changed, changedRecord({ table: 'linkOrigin', id, before: undefined }, origin, revision)];
+  };
+  return { ...change, rows };
 }
 
 function valueIn({ values }: AlignedRow, state: number, table: Table): Uint8Array | undefined {

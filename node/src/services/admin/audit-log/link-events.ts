@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads and redacts the events of one link. Their records are adjacent, but not in time order.
+// Reads and redacts the events of one link. Their records are adjacent, but not in time order. The event of its creation
+// may be in a run instead, with its fields in the link's row or origin.
 import { changeTypes } from '@shortlink/common/admin/audit-events.ts';
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
+import { levelOf } from '../../../core/cluster/cluster-map.ts';
+import { originKey } from '../../../core/links/events/link-origin.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
 import { matchesEvent, rangesOf } from '../../../core/statemachine/reads/base/event-page.ts';
 import type { EventFilter, EventsRead, EventsResult } from '../../../core/statemachine/reads/base/event-page.ts';
-import type { RecordEntry } from '../../../core/statemachine/reads/base/reads.ts';
+import type { ReadOp, ReadResult, RecordEntry } from '../../../core/statemachine/reads/base/reads.ts';
 import {
   afterPurge,
   clickIdPrefix,
@@ -19,6 +22,7 @@ import {
   eventSuffix,
 } from '../../../core/statemachine/rows/event-row.ts';
 import type { AuditEvent } from '../../../core/statemachine/rows/event-row.ts';
+import { eventRunLevel } from '../../../core/statemachine/rows/event-run.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { remainingMs } from '../../../ports/deadline.ts';
 import type { CallOptions, Consistency, Shards } from '../../../ports/shards.ts';
@@ -43,9 +47,8 @@ export async function readLinkEvents(
   // the shard has before the scan. This read also waits until the read lease holders know of that event.
   const newest = await newestPosition(shards, shardOfCode(currentMap(shards), code), options);
   let found: { readonly event: AuditEvent; readonly position: Uint8Array }[] = [];
-  for await (const { records } of eventRecords(shards, 'recordRange', { ...operation, code }, options)) {
-    for (const { value } of records) {
-      const event = decodeEvent(value);
+  for await (const events of storedEvents(shards, { ...operation, code }, options)) {
+    for (const event of events) {
       const position = eventPosition(event);
       const isInRange = compareBytes(position, gte) >= 0 && (lt === undefined || compareBytes(position, lt) < 0);
       if (isInRange && compareBytes(position, newest) <= 0 && matchesEvent(operation, event))
@@ -58,6 +61,37 @@ export async function readLinkEvents(
   return { kind: 'events', events, first: page[0]?.position, last: page.at(-1)?.position, more: found.length > limit };
 }
 
+async function* storedEvents(
+  shards: Shards,
+  query: EventFilter & { readonly code: string },
+  options: CallOptions,
+): AsyncGenerator<readonly AuditEvent[]> {
+  const { code } = query;
+  if (hasRuns(shards) && rangesOf(query).changes) {
+    const found = await readAbout(shards, code, { type: 'runEvent', code }, options);
+    assert(found?.kind === 'events', 'an events read returns events');
+    yield found.events;
+  }
+  for await (const { records } of eventRecords(shards, 'recordRange', query, options))
+    yield records.map(({ value }) => decodeEvent(value));
+}
+
+function hasRuns(shards: Shards): boolean {
+  return levelOf(currentMap(shards)) >= eventRunLevel;
+}
+
+async function readAbout(
+  shards: Shards,
+  code: string,
+  operation: ReadOp,
+  options: CallOptions,
+): Promise<ReadResult | undefined> {
+  const [result] = await retryMoved(async () =>
+    shards.read(shardOfCode(currentMap(shards), code), [operation], { ...options, consistency: 'linearizable' }),
+  );
+  return result;
+}
+
 /** Returns the position of the shard's newest event, or empty bytes if it has none. */
 export async function newestPosition(
   shards: Shards,
@@ -66,7 +100,8 @@ export async function newestPosition(
   consistency: Consistency = 'linearizable',
 ): Promise<Uint8Array> {
   for (let lt: Uint8Array | undefined; ;) {
-    const operation = { type: 'events', gte: emptyBytes, lt, reverse: true, limit: 16 } as const;
+    // No event has the empty actor, so the shard returns only positions and looks up no links.
+    const operation = { type: 'events', gte: emptyBytes, lt, reverse: true, limit: 16, actor: '' } as const;
     const [page] = await shards.read(shard, [operation], { ...options, consistency });
     assert(page?.kind === 'events', 'an events read returns events');
     if (page.first !== undefined || !page.more) return page.first ?? emptyBytes;
@@ -91,10 +126,20 @@ export async function redactEvents(
   options: CallOptions,
 ): Promise<boolean> {
   const query = { code, types: includesClicks ? [] : changeTypes };
-  let hasRedacted = false;
+  const key = originKey(code);
+  const origin = await readAbout(
+    dependencies.shards,
+    code,
+    { type: 'storedRecords', gte: key, lt: keyAfter(key) },
+    options,
+  );
+  assert(origin?.kind === 'records', 'a record read returns records');
+  const ofOrigin = redactions(dependencies, 'linkOrigin', origin.records, untilRevision);
+  let hasRedacted = ofOrigin.length > 0;
+  if (hasRedacted) await write(dependencies, code, ofOrigin, options);
   // Expired records are included, because a correction of the time can bring them back.
   for await (const { records } of eventRecords(dependencies.shards, 'storedRecords', query, options)) {
-    const commands = redactions(dependencies, code, records, untilRevision);
+    const commands = redactions(dependencies, 'event', records, untilRevision);
     hasRedacted ||= commands.length > 0;
     for (const some of chunked(commands, recordsPerProposal)) await write(dependencies, code, some, options);
   }
@@ -135,7 +180,7 @@ export async function deleteClickEvents(
   const after = progress?.revision === revision ? progress.after : undefined;
   const query = { code, after, types: ['link.clicked'] } as const;
   for await (const { records, next } of eventRecords(shards, 'storedRecords', query, options)) {
-    const proposals = chunked(redactions(dependencies, code, records, Infinity), recordsPerProposal);
+    const proposals = chunked(redactions(dependencies, 'event', records, Infinity), recordsPerProposal);
     for (const [i, some] of chunked(proposals, proposalsAtOnce).entries()) {
       if (i > 0) checkTime();
       await Promise.all(some.map(async (commands) => write(dependencies, code, commands, options)));
@@ -155,15 +200,15 @@ function chunked<T>(items: readonly T[], size: number): readonly (readonly T[])[
 
 function redactions(
   dependencies: ServiceDependencies,
-  code: string,
+  kind: 'event' | 'linkOrigin',
   records: readonly RecordEntry[],
   untilRevision: number,
 ): readonly Command[] {
-  return records.flatMap(({ value: stored, expiresAtMs }) => {
+  return records.flatMap(({ id, value: stored, expiresAtMs }) => {
     const event = decodeEvent(stored);
     const kept = afterPurge(event);
     if (kept === event || event.revision > untilRevision) return [];
-    const key = eventSuffix(code, event.id);
+    const key = recordSuffix(kind, id);
     const value = kept && encodeEvent(kept);
     // An expired record matches no revision. The check can be omitted, because only redaction changes an event.
     return [
@@ -192,10 +237,7 @@ async function* eventRecords(
   const lt = clicks ? recordSuffix('event', `${code}\u0001`) : eventSuffix(code, clickIdPrefix);
   const start = eventSuffix(code, changes ? '' : clickIdPrefix);
   for (let gte = after === undefined ? start : keyAfter(recordSuffix('event', after)); ;) {
-    const operations = [{ type, gte, lt } as const];
-    const [page] = await retryMoved(async () =>
-      shards.read(shardOfCode(currentMap(shards), code), operations, { ...options, consistency: 'linearizable' }),
-    );
+    const page = await readAbout(shards, code, { type, gte, lt }, options);
     assert(page?.kind === 'records', 'a record read returns records');
     yield page;
     if (page.next === undefined) return;

@@ -3,8 +3,7 @@
 // rows, which hold the folded visits of one series, and the floor, which tells scans where live segments begin.
 import { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
-import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import type { Revision } from '@shortlink/common/ids.ts';
 import type { ClickPosition } from '../../../statemachine/rows/click-position.ts';
 import { clickPosition } from '../../../statemachine/rows/click-position.ts';
 import type { CopiedRow } from '../../../statemachine/rows/copied-row.ts';
@@ -143,12 +142,7 @@ export function inheritedClicks(row: CopiedRow, owns: (routingKey: Uint8Array) =
   };
 }
 
-/** Renames a segment after its source, because a merge can reunite the parts of a segment. */
-export function namedAfterSource(row: CopiedRow, from: ShardId): CopiedRow {
-  return isSegment(row) ? { ...row, suffix: concatBytes(row.suffix, utf8(`/${from}`)) } : row;
-}
-
-function isSegment({ namespace, suffix }: CopiedRow): boolean {
+export function isSegment({ namespace, suffix }: CopiedRow): boolean {
   return namespace === namespaces.record && suffix[0] === recordKinds.clickSegment;
 }
 

@@ -18,7 +18,7 @@ export interface RecordEvents {
   readonly hasDestinations?: boolean | undefined;
 }
 
-export function eventIdAt({ id }: RecordEvents, index: number): string {
+export function eventIdAt({ id }: Pick<RecordEvents, 'id'>, index: number): string {
   return id + index.toString(36);
 }
 

@@ -38,6 +38,6 @@ export function rangesOf({ types = [] }: EventFilter): { readonly changes: boole
   };
 }
 
-export function matchesEvent({ actor, types = [] }: EventFilter, event: AuditEvent): boolean {
+export function matchesEvent({ actor, types = [] }: EventFilter, event: Pick<AuditEvent, 'actor' | 'type'>): boolean {
   return (actor === undefined || event.actor === actor) && (types.length === 0 || types.includes(event.type));
 }

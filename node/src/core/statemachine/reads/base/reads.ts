@@ -6,6 +6,7 @@ import type { LinkVersion } from '../../../links/rows/link-history.ts';
 import type { DeadLink } from '../../../links/rows/link-row.ts';
 import type { DeadReason, Link } from '../../../links/rows/link.ts';
 import type { CopiedRow, RowName } from '../../rows/copied-row.ts';
+import type { RunPlace } from '../../rows/event-run.ts';
 import type { RecordRow } from '../../rows/record-row.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import type { ShardState } from '../../state/shard-state.ts';
@@ -57,6 +58,8 @@ export type ReadOp =
   /** The expired links that are not collected yet, from the position `gte` in the expiry index on. Some may be stale. */
   | { readonly type: 'uncollected'; readonly gte: Uint8Array }
   | EventsRead
+  /** The event of a link's creation, if it is in a run. Requires `eventRunLevel`. */
+  | { readonly type: 'runEvent'; readonly code: string }
   | { readonly type: 'record'; readonly key: Uint8Array }
   /** Records of the same kind as `gte`, in key order. */
   | { readonly type: 'records'; readonly gte: Uint8Array; readonly limit: number }
@@ -123,6 +126,8 @@ export interface TouchedByLog {
    * message numbers.
    */
   readonly streams: readonly string[];
+  /** Set if there may be new event runs, which are then at this place or after it. */
+  readonly runsFrom?: RunPlace | undefined;
 }
 
 export interface KvRow {
