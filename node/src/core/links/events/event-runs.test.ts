@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares a shard that records creates in runs with one that writes a row for every event.
 import { assert } from '@shortlink/common/assert.ts';
-import { emptyBytes, fromUtf8, keyAfter } from '@shortlink/common/bytes.ts';
+import { emptyBytes, fromUtf8, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -115,6 +115,15 @@ const command = fc.oneof(
       { ...sender, from: 1 },
     ],
   })),
+  fc
+    .tuple(fc.uniqueArray(code, { minLength: 1, maxLength: 3 }), actor, fc.boolean())
+    .map(([some, sender, isImport]) => ({
+      ...createLinks(some),
+      codeLength: 0,
+      codes: undefined,
+      chosen: { codes: some.map(utf8), isImport },
+      actors: [{ ...sender, from: 0 }],
+    })),
   fc.nat(20_000).map((offsetMs): Command => ({ type: 'correctTime', offsetMs })),
 );
 

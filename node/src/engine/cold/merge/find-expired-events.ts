@@ -3,9 +3,10 @@ import { compareBytes } from '@shortlink/common/bytes.ts';
 import { isFuture } from '../../../core/cluster/retention-hold.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import { clickIndexPrefix, decodeEvent } from '../../../core/statemachine/rows/event-row.ts';
+import { placeOfRun } from '../../../core/statemachine/rows/event-run.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { decodeRecordRow, recordKinds, unexpired } from '../../../core/statemachine/rows/record-row.ts';
-import type { RecordRow } from '../../../core/statemachine/rows/record-row.ts';
+import type { RecordKind, RecordRow } from '../../../core/statemachine/rows/record-row.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { rowsOfChunk } from '../read/rows-of-chunk.ts';
 
@@ -13,7 +14,7 @@ interface EventRange {
   readonly gte: Uint8Array;
   readonly lt: Uint8Array;
   /** Returns true if no later record of the range expires before this one. */
-  readonly isOldest: (record: RecordRow, nowMs: number) => boolean;
+  readonly isOldest: (record: RecordRow, nowMs: number, key: Uint8Array) => boolean;
 }
 
 /** Events that a wrong clock has dated in the future can precede expired ones. */
@@ -25,13 +26,16 @@ const firstClickKey = Uint8Array.of(namespaces.eventByTime, ...clickIndexPrefix)
 const ranges: readonly EventRange[] = [
   { gte: Uint8Array.of(namespaces.eventByTime), lt: firstClickKey, isOldest: isPast },
   { gte: firstClickKey, lt: Uint8Array.of(namespaces.eventByTime + 1), isOldest: isPast },
-  // Runs do not record their dates, and the origins that follow them are ordered by code, so both are read in full.
-  {
-    gte: Uint8Array.of(namespaces.record, recordKinds.eventRun),
-    lt: Uint8Array.of(namespaces.record, recordKinds.linkOrigin + 1),
-    isOldest: () => false,
-  },
+  // The position of a run is later than its date only after a correction of the time.
+  { ...recordsOf('eventRun'), isOldest: (_, nowMs, key) => !isFuture(placeOfRun(key.subarray(1)).positionMs, nowMs) },
+  // Origins are ordered by code.
+  { ...recordsOf('linkOrigin'), isOldest: () => false },
 ];
+
+function recordsOf(kind: RecordKind): Pick<EventRange, 'gte' | 'lt'> {
+  const number = recordKinds[kind];
+  return { gte: Uint8Array.of(namespaces.record, number), lt: Uint8Array.of(namespaces.record, number + 1) };
+}
 
 /**
  * Returns the names of the chunks whose oldest event has expired. Ordinary merges rarely reach the oldest run, so it
@@ -54,9 +58,11 @@ async function hasExpired(context: ChunkContext, chunk: ChunkRecord, range: Even
   if (compareBytes(lastKey, range.gte) < 0 || compareBytes(firstKey, range.lt) >= 0) return false;
   for await (const rows of rowsOfChunk(context, chunk, [range])) {
     const nowMs = context.clock.nowMs();
-    for (const record of rows.flatMap(({ value }) => decodeRecordRow(value) ?? [])) {
+    for (const { key, value } of rows) {
+      const record = decodeRecordRow(value);
+      if (record === undefined) continue;
       if (unexpired(record, nowMs) === undefined) return true;
-      if (range.isOldest(record, nowMs)) return false;
+      if (range.isOldest(record, nowMs, key)) return false;
     }
   }
   return false;

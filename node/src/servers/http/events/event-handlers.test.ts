@@ -3,6 +3,8 @@ import type { Json } from '@shortlink/api/operation.ts';
 import type { auditEvent } from '@shortlink/api/resources/events.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { eventRunLevel } from '../../../core/statemachine/rows/event-run.ts';
+import { createLink } from '../../../core/statemachine/testing/commands.ts';
 import { noDedup } from '../../../services/shared/idempotency-keys.ts';
 import { proposeCommand } from '../../../services/shared/propose-command.ts';
 import { adminToken, startApi } from '../../testing/api-fixture.ts';
@@ -70,6 +72,16 @@ it('pages through the events of all shards in either order, and applies filters'
   expect(await allPages('code=a3&limit=1')).toEqual(['a3', 'a3']);
   expect((await list('code=a3&order=newest&limit=1')).events).toMatchObject([{ type: 'link.deleted' }]);
   expect(await allPages(`${created}&since=2030-01-01T00:00:44Z`)).toEqual(['z43', 'z44']);
+});
+
+it("the filter by link finds a create in a run before the node's map has the new feature level", async () => {
+  api.shards.level = eventRunLevel - 1;
+  await create('a');
+  const read = vi.spyOn(api.shards, 'read');
+  expect(await allPages('code=a')).toEqual(['a']);
+  expect(read.mock.calls.flatMap(([, operations]) => operations.map(({ type }) => type))).not.toContain('runEvent');
+  await api.shards.writeAtLevel(eventRunLevel, createLink('b'));
+  expect(await allPages('code=b')).toEqual(['b']);
 });
 
 it("if a shard's clock is behind, a cursor still does not skip the shard's events", async () => {

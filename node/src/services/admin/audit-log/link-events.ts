@@ -22,7 +22,7 @@ import {
   eventSuffix,
 } from '../../../core/statemachine/rows/event-row.ts';
 import type { AuditEvent } from '../../../core/statemachine/rows/event-row.ts';
-import { eventRunLevel } from '../../../core/statemachine/rows/event-run.ts';
+import { eventRunLevel, runKeys } from '../../../core/statemachine/rows/event-run.ts';
 import { recordSuffix } from '../../../core/statemachine/rows/record-row.ts';
 import { remainingMs } from '../../../ports/deadline.ts';
 import type { CallOptions, Consistency, Shards } from '../../../ports/shards.ts';
@@ -67,7 +67,7 @@ async function* storedEvents(
   options: CallOptions,
 ): AsyncGenerator<readonly AuditEvent[]> {
   const { code } = query;
-  if (hasRuns(shards) && rangesOf(query).changes) {
+  if (rangesOf(query).changes && (await mayHaveRuns(shards, code, options))) {
     const found = await readAbout(shards, code, { type: 'runEvent', code }, options);
     assert(found?.kind === 'events', 'an events read returns events');
     yield found.events;
@@ -76,8 +76,12 @@ async function* storedEvents(
     yield records.map(({ value }) => decodeEvent(value));
 }
 
-function hasRuns(shards: Shards): boolean {
-  return levelOf(currentMap(shards)) >= eventRunLevel;
+/** A node of the previous release rejects the read of a run. The shard may have reached the level before this node's map. */
+async function mayHaveRuns(shards: Shards, code: string, options: CallOptions): Promise<boolean> {
+  if (levelOf(currentMap(shards)) >= eventRunLevel) return true;
+  const first = await readAbout(shards, code, { type: 'records', gte: runKeys.gte, limit: 1 }, options);
+  assert(first?.kind === 'records', 'a record read returns records');
+  return first.records.length > 0 || first.next !== undefined;
 }
 
 async function readAbout(
