@@ -44,6 +44,7 @@ import { benchSplit } from './workloads/split.ts';
 import { benchStreamClients } from './workloads/stream-clients.ts';
 import { benchStreams } from './workloads/streams.ts';
 import { benchSustained } from './workloads/sustained.ts';
+import { benchTailCache } from './workloads/tail-cache.ts';
 import { benchWatchers } from './workloads/watchers.ts';
 import { benchWebhooks } from './workloads/webhooks.ts';
 import { benchWrites } from './workloads/writes.ts';
@@ -96,6 +97,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     profile: async () => profileNode(plan, processes),
     costs: async () => costs({ ...plan, shouldRecord: flags.record }, processes),
     shorteners: async () => benchShorteners({ ...served, kutt: flags.kutt }, processes),
+    'tail-cache': async () => benchTailCache(served, processes),
     chunk: async () => benchChunk(sized, processes),
     sustained: async () => benchSustained({ ...plan, durationMs: flags.duration, settings: flags.set }, processes),
     caches: async () => benchCaches(plan, processes),

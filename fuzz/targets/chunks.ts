@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fuzz targets for chunks. Each section of a chunk is also fuzzed separately, without checksum verification. This
 // models data that was already corrupt when the chunk was written.
+import { assert } from '@shortlink/common/assert.ts';
 import { decodeStoredBlock } from '../../node/src/core/chunk/stored-block.ts';
-import { BlockIndex } from '../../node/src/core/chunk/tail/block-index.ts';
+import { BlockIndex, decodeBlockIndex } from '../../node/src/core/chunk/tail/block-index.ts';
 import { decodeFooter, footerBytes } from '../../node/src/core/chunk/tail/chunk-footer.ts';
 import { decodeChunkProperties } from '../../node/src/core/chunk/tail/chunk-properties.ts';
 import { FuseFilter } from '../../node/src/core/chunk/tail/fuse-filter.ts';
@@ -33,9 +34,17 @@ const indexStart = modelBytes + footer.filterBytes;
 /** Decodes a block. A byte of the input selects the index entry to use, so the entry may describe a different block. */
 function parseBlock(stored: Uint8Array): void {
   const position = (stored[1] ?? 0) % blocks.length;
-  const block = decodeStoredBlock(tail, position, stored, { ...codec, crc32: () => tail.index.entry(position).crc });
+  const entry = tail.index.entry(position);
+  const block = decodeStoredBlock(tail, entry, stored, { ...codec, crc32: () => entry.crc });
   block.get(Uint8Array.of(tail.namespaceOf(position), 1, 2, 3));
   block.rows();
+}
+
+/** Pages are read without checks, so every index that is accepted must find each of its blocks. */
+function parseIndex(stored: Uint8Array): void {
+  const index = new BlockIndex(decodeBlockIndex(stored, codec));
+  for (let block = 0; block < index.blockCount; block++)
+    assert(index.blockOf(index.separator(block)) === block, 'a separator leads to its block');
 }
 
 const errors = ['DecodeError'];
@@ -52,7 +61,7 @@ export const targets: readonly Target[] = [
   {
     name: 'chunk-index',
     samples: [section(indexStart, footer.index.bytes)],
-    parse: (input) => new BlockIndex(input),
+    parse: parseIndex,
     errors,
   },
   {

@@ -5,7 +5,7 @@ import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import { openFileSource } from '../../../node/src/adapters/chunk-files/file-source.ts';
 import { zlibChunkCodec } from '../../../node/src/adapters/system/zlib-chunk-codec.ts';
 import { ChunkReader } from '../../../node/src/core/chunk/chunk-reader.ts';
-import type { BlockLoader } from '../../../node/src/core/chunk/chunk-reader.ts';
+import type { Loader } from '../../../node/src/core/chunk/chunk-reader.ts';
 import { openTail } from '../../../node/src/core/chunk/chunk-source.ts';
 import { ChunkWriter } from '../../../node/src/core/chunk/chunk-writer.ts';
 import type { ChunkSummary } from '../../../node/src/core/chunk/chunk-writer.ts';
@@ -148,7 +148,7 @@ export async function measureSpeed(links: readonly Link[], path: string, built: 
     const keys = Array.from({ length: lookups }, () =>
       linkKey(defined(links[Math.floor(random() * links.length)], 'link').code),
     );
-    const reader = (loadBlock?: BlockLoader) => new ChunkReader({ tail, source, codec: zlibChunkCodec, loadBlock });
+    const reader = (loadBlock?: Loader<Block>) => new ChunkReader({ tail, source, codec: zlibChunkCodec, loadBlock });
     const warm = reader(keepingBlocks());
     await lookUp(warm, keys);
     const rawBytes = properties.namespaces.reduce((sum, one) => sum + one.rawBytes, 0);
@@ -170,7 +170,7 @@ export async function measureSpeed(links: readonly Link[], path: string, built: 
   }
 }
 
-function keepingBlocks(): BlockLoader {
+function keepingBlocks(): Loader<Block> {
   const kept = new Map<number, Block>();
   return async (block, read) => {
     const found = kept.get(block) ?? (await read());

@@ -121,7 +121,7 @@ export const chunkOptions = {
     derived: describeShare('chunks.tailCacheBytes'),
     min: mib,
     max: 64 * gib,
-    help: 'Memory for the indexes of chunks. Their filters use what is left.',
+    help: 'Memory for the indexes and filters of chunks. Only the top level of each index must fit; the rest saves reads.',
   },
   'chunks.blockCacheBytes': {
     field: 'spec.chunks.blockCacheSize',

@@ -32,7 +32,7 @@ export const chunkReadMetrics = {
   shortlink_node_chunk_tail_needed_bytes: {
     type: 'gauge',
     merge: 'max',
-    labels: { part: ['index', 'filter'] },
-    help: 'Memory that the indexes and filters of the chunks in use would take if all were cached. The indexes must fit in chunks.tailCacheBytes.',
+    labels: { part: ['index', 'pages', 'filter'] },
+    help: 'Memory that the indexes and filters of the chunks in use would take if all were cached. Only the part index, which is the top level of each index with the chunk’s dictionaries, must fit in chunks.tailCacheBytes.',
   },
 } as const satisfies MetricTable;

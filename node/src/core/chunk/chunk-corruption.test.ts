@@ -8,7 +8,7 @@ import { decodeBlock } from './blocks/decode-block.ts';
 import { openTail } from './chunk-source.ts';
 import { ChunkCorruptError } from './format/chunk-corrupt-error.ts';
 import type { ChunkRow } from './format/chunk-row.ts';
-import { BlockIndex } from './tail/block-index.ts';
+import { decodeBlockIndex } from './tail/block-index.ts';
 import { footerBytes } from './tail/chunk-footer.ts';
 import { decodeChunkProperties } from './tail/chunk-properties.ts';
 import type { ChunkTail } from './tail/chunk-tail.ts';
@@ -167,7 +167,7 @@ describe('decoding damaged bytes without checksum verification', () => {
     (name) => {
       const decoders: Record<typeof name, Decode> = {
         model: (broken) => decodeChunkModel(broken, codec),
-        index: (broken) => new BlockIndex(broken),
+        index: (broken) => decodeBlockIndex(broken, codec),
         properties: decodeChunkProperties,
         filter: (broken) => FuseFilter.decode(broken),
       };
@@ -197,7 +197,7 @@ describe('a declared length that exceeds the available data', () => {
   const huge = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f];
 
   it.each([
-    ['the blocks of an index', () => new BlockIndex(Uint8Array.from([...huge, 0]))],
+    ['the blocks of an index', () => decodeBlockIndex(Uint8Array.from([...huge, 0]), codec)],
     ['URL prefixes', () => decodeChunkModel(Uint8Array.from([...huge, 0]), codec)],
     ['knots', () => decodeChunkModel(Uint8Array.from([0, ...huge, 0]), codec)],
     ['a frame', () => decodeChunkModel(Uint8Array.from([0, 0, 0, 0, 0, 1, ...huge, 0]), codec)],

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, copyBytes } from '@shortlink/common/bytes.ts';
 import { readExactly } from './chunk-source.ts';
 import type { ChunkSource } from './chunk-source.ts';
@@ -7,7 +8,9 @@ import type { ChunkCodec } from './format/chunk-codec.ts';
 import { decoding } from './format/chunk-corrupt-error.ts';
 import type { ChunkRow } from './format/chunk-row.ts';
 import { checkStoredBlock, decodeStoredBlock } from './stored-block.ts';
-import type { ChunkTail } from './tail/chunk-tail.ts';
+import { pageOfBlock } from './tail/block-index.ts';
+import type { ByteRange, ChunkTail, OptionalPart } from './tail/chunk-tail.ts';
+import type { BlockRange, IndexPage, NumberedBlock } from './tail/index-page.ts';
 
 /** The keys in the range [gte, lt). If `lt` is undefined, the range has no upper bound. */
 export interface ChunkRange {
@@ -24,28 +27,34 @@ export interface ChunkScanOptions {
 }
 
 /**
- * Returns a block from a cache, or calls `read`. Callers use this hook to cache blocks and to deduplicate concurrent
- * reads.
+ * Returns a block or a page of the index from a cache, or calls `read`. Callers use this hook to cache them and to
+ * deduplicate concurrent reads.
  */
-export type BlockLoader = (block: number, read: () => Promise<Block>) => Promise<Block>;
+export type Loader<T> = (number: number, read: () => Promise<T>) => Promise<T>;
 
 export interface ChunkReaderOptions {
   readonly tail: ChunkTail;
   readonly source: ChunkSource;
   readonly codec: ChunkCodec;
-  readonly loadBlock?: BlockLoader | undefined;
+  readonly loadBlock?: Loader<Block> | undefined;
+  /** Used only if the tail lacks the pages of its index. */
+  readonly loadPage?: Loader<IndexPage> | undefined;
 }
 
-/** The reads that one call has started, by offset. */
-type Reads = Map<number, Promise<Uint8Array>>;
+/** The reads that one call has started: groups of blocks by offset, and pages of the index by number. */
+class Reads {
+  readonly groups = new Map<number, Promise<Uint8Array>>();
+  readonly pages = new Map<number, Promise<IndexPage>>();
+}
 
 /** The read size for sequential block reads. */
 const readAheadBytes = 1024 * 1024;
-/** Number of blocks that one call of `getMany` reads in parallel. */
+/** Number of blocks or pages that one call of `getMany` reads in parallel. */
 const parallelReads = 8;
 /**
  * Small blocks are read in aligned groups of this many, if their rows take at most `groupMaxRawBytes`. Scans and caches
- * of a remote chunk then need no more requests than with large blocks. Only the requested block is decoded.
+ * of a remote chunk then need no more requests than with large blocks. Only the requested block is decoded. A group
+ * lies within one page of the index.
  */
 const groupBlocks = 8;
 const groupMaxRawBytes = 32 * 1024;
@@ -59,13 +68,15 @@ export class ChunkReader {
   readonly tail: ChunkTail;
   readonly #source: ChunkSource;
   readonly #codec: ChunkCodec;
-  readonly #loadBlock: BlockLoader;
+  readonly #loadBlock: Loader<Block>;
+  readonly #loadPage: Loader<IndexPage>;
 
-  constructor({ tail, source, codec, loadBlock }: ChunkReaderOptions) {
+  constructor({ tail, source, codec, loadBlock, loadPage }: ChunkReaderOptions) {
     this.tail = tail;
     this.#source = source;
     this.#codec = codec;
     this.#loadBlock = loadBlock ?? ((_, read) => read());
+    this.#loadPage = loadPage ?? ((_, read) => read());
   }
 
   /**
@@ -73,56 +84,66 @@ export class ChunkReader {
    * positive rate is a few per thousand if the tail has its filter.
    */
   mayContain(key: Uint8Array): boolean {
-    return this.tail.candidateBlock(key) !== undefined;
+    return this.tail.candidatePage(key) !== undefined;
   }
 
-  /** Reads only the filter, and returns the tail with it. */
-  async readFilter(): Promise<ChunkTail> {
-    const { index, modelBytes, filterBytes } = this.tail;
-    const filter = copyBytes(await readExactly(this.#source, index.dataBytes + modelBytes, filterBytes));
-    return decoding('the tail', () => this.tail.withFilter(filter, this.#codec));
+  /** Reads only one part of the tail, and returns the tail with it. */
+  async readPart(part: OptionalPart): Promise<ChunkTail> {
+    const bytes = copyBytes(await this.#read(this.tail.rangeOf(part)));
+    return decoding('the tail', () => this.tail.with(part, bytes, this.#codec));
   }
 
-  /** Returns the value of a key, or undefined if there is no row. Makes at most one read. */
+  /** Returns a page of the index, and reads it unless it is in memory. */
+  async page(number: number): Promise<IndexPage> {
+    const { tail } = this;
+    return (
+      tail.index.residentPage(number) ??
+      this.#loadPage(number, async () => {
+        const bytes = copyBytes(await this.#read(tail.rangeOfPage(number)));
+        return decoding(`page ${number} of the index`, () => tail.index.checkedPage(number, bytes, this.#codec));
+      })
+    );
+  }
+
+  /** Returns the value of a key, or undefined if there is no row. Reads at most one page and one block. */
   async get(key: Uint8Array): Promise<Uint8Array | undefined> {
-    const block = this.tail.candidateBlock(key);
-    return block === undefined ? undefined : this.#getFrom(block, key, await this.#load(block, new Map()));
+    return (await this.getMany([key]))[0];
   }
 
-  /** Returns the values in the order of the keys. Reads no block twice. */
+  /** Returns the values in the order of the keys. Reads no page or block twice. */
   async getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
-    const keyIndexesByBlock = new Map<number, number[]>();
-    for (const [keyIndex, key] of keys.entries()) {
-      const block = this.tail.candidateBlock(key);
-      if (block !== undefined) keyIndexesByBlock.set(block, [...(keyIndexesByBlock.get(block) ?? []), keyIndex]);
-    }
     const values = keys.map((): Uint8Array | undefined => undefined);
-    const wanted = [...keyIndexesByBlock];
-    const reads: Reads = new Map();
-    for (let i = 0; i < wanted.length; i += parallelReads) {
-      await Promise.all(
-        wanted.slice(i, i + parallelReads).map(async ([block, ofBlock]) => {
-          const loaded = await this.#load(block, reads);
-          for (const keyIndex of ofBlock)
-            values[keyIndex] = this.#getFrom(block, keys[keyIndex] ?? everything.gte, loaded);
-        }),
-      );
-    }
+    const wanted = keys.map((key, position) => ({ key, position }));
+    const byPage = groupsOf(wanted, ({ key }) => this.tail.candidatePage(key));
+    if (byPage.length === 0) return values;
+    const blocks: { page: IndexPage; block: number; ofBlock: typeof wanted }[] = [];
+    await inParallel(byPage, async ([number, ofPage]) => {
+      const page = this.tail.index.residentPage(number) ?? (await this.page(number));
+      for (const [block, ofBlock] of groupsOf(ofPage, ({ key }) => this.tail.blockIn(page, key)))
+        blocks.push({ page, block, ofBlock });
+    });
+    const reads = new Reads();
+    await inParallel(blocks, async ({ page, block, ofBlock }) => {
+      const loaded = await this.#loadBlock(block, async () => this.#readBlock(page, block, reads));
+      for (const { key, position } of ofBlock) values[position] = decoding(`block ${block}`, () => loaded.get(key));
+    });
     return values;
   }
 
-  /** Returns a page of the rows in a range. Blocks are loaded through the `BlockLoader`. */
+  /** Returns a page of the rows in a range. Blocks are loaded through `loadBlock`. */
   async scan(
     range: ChunkRange,
     { limit, maxBytes = Infinity, reverse = false }: ChunkScanOptions,
   ): Promise<ChunkRow[]> {
-    const { first, end } = this.#blocksOf(range);
+    const reads = new Reads();
+    const { firstBlock, endBlock } = await this.#blocksOf(range, reads);
     const found: ChunkRow[] = [];
-    const reads: Reads = new Map();
     let bytes = 0;
-    for (let i = first; i < end && found.length < limit && bytes <= maxBytes; i++) {
-      const block = reverse ? end - 1 - (i - first) : i;
-      const rows = within(this.#rowsOf(block, await this.#load(block, reads)), range);
+    for (let i = firstBlock; i < endBlock && found.length < limit && bytes <= maxBytes; i++) {
+      const block = reverse ? endBlock - 1 - (i - firstBlock) : i;
+      const read = async (): Promise<Block> =>
+        this.#readBlock(await this.#pageOnce(pageOfBlock(block), reads), block, reads);
+      const rows = within(this.#rowsOf(block, await this.#loadBlock(block, read)), range);
       if (reverse) rows.reverse();
       found.push(...rows.slice(0, limit - found.length));
       bytes += sizeOfRows(rows);
@@ -130,66 +151,78 @@ export class ChunkReader {
     return found;
   }
 
-  /** Yields all rows of a range in key order, one block at a time. It reads ahead and bypasses the `BlockLoader`. */
+  /** Yields all rows of a range in key order, one block at a time. It reads ahead and bypasses `loadBlock`. */
   async *rows(range: ChunkRange = everything): AsyncGenerator<readonly ChunkRow[]> {
     for await (const { block, bytes } of this.#storedBlocks(range))
-      yield within(this.#rowsOf(block, this.#decode(block, bytes)), range);
+      yield within(this.#rowsOf(block.number, this.#decode(block, bytes)), range);
   }
 
   /** Compares every block with its checksum, without decoding it. */
   async checkBlocks(): Promise<void> {
     for await (const { block, bytes } of this.#storedBlocks(everything))
-      decoding(`block ${block}`, () => checkStoredBlock(this.tail, block, bytes, this.#codec));
+      decoding(`block ${block.number}`, () => checkStoredBlock(block, bytes, this.#codec));
   }
 
-  async *#storedBlocks(range: ChunkRange): AsyncGenerator<{ readonly block: number; readonly bytes: Uint8Array }> {
-    const { first, end } = this.#blocksOf(range);
-    for (let from = first; from < end;) {
-      const to = this.#readAheadEnd(from, end);
-      const start = this.tail.index.entry(from).offset;
-      const last = this.tail.index.entry(to - 1);
-      const bytes = await readExactly(this.#source, start, last.offset + last.storedBytes - start);
-      for (let block = from; block < to; block++) {
-        const { offset, storedBytes } = this.tail.index.entry(block);
-        yield { block, bytes: bytes.subarray(offset - start, offset - start + storedBytes) };
+  async *#storedBlocks(
+    range: ChunkRange,
+  ): AsyncGenerator<{ readonly block: NumberedBlock; readonly bytes: Uint8Array }> {
+    for await (const blocks of this.#readAheads(await this.#blocksOf(range, new Reads()))) {
+      const span = spanOf(blocks);
+      const bytes = await this.#read(span);
+      for (const block of blocks) {
+        const start = block.offset - span.offset;
+        yield { block, bytes: bytes.subarray(start, start + block.storedBytes) };
       }
-      from = to;
     }
   }
 
-  async #load(block: number, reads: Reads): Promise<Block> {
-    return this.#loadBlock(block, async () => {
-      const { offset, storedBytes } = this.tail.index.entry(block);
-      const group = this.#groupOf(block);
-      if (group === undefined) return this.#decode(block, await readExactly(this.#source, offset, storedBytes));
-      const read = reads.get(group.offset) ?? readExactly(this.#source, group.offset, group.length);
-      reads.set(group.offset, read);
-      const start = offset - group.offset;
-      // The copy prevents a cached block from keeping its whole group in memory.
-      return this.#decode(block, copyBytes((await read).subarray(start, start + storedBytes)));
-    });
-  }
-
-  /** Returns the bytes of a block's group, or undefined if the block is read alone. */
-  #groupOf(block: number): { readonly offset: number; readonly length: number } | undefined {
-    const { index } = this.tail;
-    const first = block - (block % groupBlocks);
-    let length = 0;
-    let rawBytes = 0;
-    for (let one = first; one < Math.min(first + groupBlocks, index.blockCount); one++) {
-      const entry = index.entry(one);
-      length += entry.storedBytes;
-      rawBytes += entry.rawBytes;
+  /** Divides consecutive blocks into lists of at most `readAheadBytes`, or of one larger block. */
+  async *#readAheads({ firstBlock, endBlock }: BlockRange): AsyncGenerator<readonly NumberedBlock[]> {
+    let blocks: NumberedBlock[] = [];
+    let bytes = 0;
+    for (let number = firstBlock; number < endBlock;) {
+      const page = await this.page(pageOfBlock(number));
+      for (; number < Math.min(endBlock, page.endBlock); number++) {
+        const block = page.entry(number);
+        if (blocks.length > 0 && bytes + block.storedBytes > readAheadBytes) {
+          yield blocks;
+          blocks = [];
+          bytes = 0;
+        }
+        blocks.push(block);
+        bytes += block.storedBytes;
+      }
     }
-    return rawBytes > groupMaxRawBytes ? undefined : { offset: index.entry(first).offset, length };
+    if (blocks.length > 0) yield blocks;
   }
 
-  #decode(block: number, bytes: Uint8Array): Block {
-    return decoding(`block ${block}`, () => decodeStoredBlock(this.tail, block, bytes, this.#codec));
+  async #readBlock(page: IndexPage, number: number, reads: Reads): Promise<Block> {
+    const first = number - (number % groupBlocks);
+    const group: NumberedBlock[] = [];
+    for (let one = first; one < Math.min(first + groupBlocks, page.endBlock); one++) group.push(page.entry(one));
+    const block = defined(group[number - first], 'a block of its group');
+    if (group.reduce((sum, { rawBytes }) => sum + rawBytes, 0) > groupMaxRawBytes)
+      return this.#decode(block, await this.#read(spanOf([block])));
+    const span = spanOf(group);
+    const read = reads.groups.get(span.offset) ?? this.#read(span);
+    reads.groups.set(span.offset, read);
+    const start = block.offset - span.offset;
+    // The copy prevents a cached block from keeping its whole group in memory.
+    return this.#decode(block, copyBytes((await read).subarray(start, start + block.storedBytes)));
   }
 
-  #getFrom(block: number, key: Uint8Array, decoded: Block): Uint8Array | undefined {
-    return decoding(`block ${block}`, () => decoded.get(key));
+  #pageOnce(number: number, reads: Reads): Promise<IndexPage> {
+    const page = reads.pages.get(number) ?? this.page(number);
+    reads.pages.set(number, page);
+    return page;
+  }
+
+  #read({ offset, length }: ByteRange): Promise<Uint8Array> {
+    return readExactly(this.#source, offset, length);
+  }
+
+  #decode(block: NumberedBlock, bytes: Uint8Array): Block {
+    return decoding(`block ${block.number}`, () => decodeStoredBlock(this.tail, block, bytes, this.#codec));
   }
 
   #rowsOf(block: number, decoded: Block): ChunkRow[] {
@@ -197,20 +230,37 @@ export class ChunkReader {
   }
 
   /** Returns the blocks that may contain keys of a range. */
-  #blocksOf({ gte, lt }: ChunkRange): { readonly first: number; readonly end: number } {
+  async #blocksOf({ gte, lt }: ChunkRange, reads: Reads): Promise<BlockRange> {
     const { index } = this.tail;
-    const first = Math.max(0, index.blockOf(gte));
-    let end = lt === undefined ? index.blockCount : index.blockOf(lt) + 1;
-    if (end > 0 && lt !== undefined && compareBytes(index.separator(end - 1), lt) === 0) end--;
-    return { first, end };
+    const firstPage = index.pageOf(gte);
+    const firstBlock = firstPage < 0 ? 0 : (await this.#pageOnce(firstPage, reads)).blockOf(gte);
+    if (lt === undefined) return { firstBlock, endBlock: index.blockCount };
+    const lastPage = index.pageOf(lt);
+    return { firstBlock, endBlock: lastPage < 0 ? 0 : (await this.#pageOnce(lastPage, reads)).endBefore(lt) };
   }
+}
 
-  #readAheadEnd(from: number, end: number): number {
-    const limit = this.tail.index.entry(from).offset + readAheadBytes;
-    let to = from + 1;
-    while (to < end && this.tail.index.entry(to).offset + this.tail.index.entry(to).storedBytes <= limit) to++;
-    return to;
+/** Returns the bytes of consecutive blocks. */
+function spanOf(blocks: readonly NumberedBlock[]): ByteRange {
+  const { offset } = defined(blocks[0], 'a block');
+  return { offset, length: blocks.reduce((sum, { storedBytes }) => sum + storedBytes, 0) };
+}
+
+/** Groups items by a number, and omits those without one. */
+function groupsOf<T>(items: readonly T[], numberOf: (item: T) => number | undefined): [number, T[]][] {
+  const groups = new Map<number, T[]>();
+  for (const item of items) {
+    const number = numberOf(item);
+    if (number === undefined) continue;
+    const group = groups.get(number);
+    if (group === undefined) groups.set(number, [item]);
+    else group.push(item);
   }
+  return [...groups];
+}
+
+async function inParallel<T>(items: readonly T[], read: (item: T) => Promise<void>): Promise<void> {
+  for (let i = 0; i < items.length; i += parallelReads) await Promise.all(items.slice(i, i + parallelReads).map(read));
 }
 
 /** Returns the rows of one block that are in a range. */

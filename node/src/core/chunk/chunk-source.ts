@@ -5,7 +5,7 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ChunkCodec } from './format/chunk-codec.ts';
 import { ChunkCorruptError, decoding } from './format/chunk-corrupt-error.ts';
 import { decodeFooter, footerBytes, tailBytesOf } from './tail/chunk-footer.ts';
-import { ChunkTail } from './tail/chunk-tail.ts';
+import { ChunkTail, decodeTail } from './tail/chunk-tail.ts';
 
 /** Provides the bytes of a chunk from a file, an object or another node. */
 export interface ChunkSource {
@@ -49,7 +49,7 @@ export async function openTail(source: ChunkSource, options: OpenOptions): Promi
     throw new ChunkCorruptError(`invalid tail length ${tailBytes} for a chunk of ${chunkBytes} bytes`);
   const bytes = await readExactly(source, chunkBytes - tailBytes, tailBytes);
   return decoding('the tail', () => {
-    const tail = new ChunkTail(bytes, codec);
+    const tail = new ChunkTail(decodeTail(bytes, codec));
     if (tail.chunkBytes !== chunkBytes)
       throw new DecodeError(`the chunk is ${chunkBytes} bytes, expected ${tail.chunkBytes}`);
     return tail;

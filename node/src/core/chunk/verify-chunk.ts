@@ -57,6 +57,7 @@ class ChunkCheck {
     if (first === undefined) throw new DecodeError('it has no rows');
     if (compareBytes(index.separator(block), first) > 0) throw new DecodeError('its separator is above its first key');
     const summary = this.#summarize(block, namespace, rows);
+    if (index.blockOf(this.#lastKey ?? first) !== block) throw new DecodeError('a key is missing from the index');
     const { storedBytes, rawBytes, latestExpiryMs } = index.entry(block);
     if (summary.rawBytes !== rawBytes || summary.latestExpiryMs !== latestExpiryMs)
       throw new DecodeError('its size or latest expiry does not match the index');
@@ -80,12 +81,13 @@ class ChunkCheck {
 
   #summarize(block: number, namespace: number, rows: readonly ChunkRow[]): BlockRows {
     const cutter = new BlockCutter(Infinity);
+    const blocks = { firstBlock: block, endBlock: block + 1 };
     for (const row of rows) {
       const { key, value } = row;
       if (this.#lastKey !== undefined && compareBytes(this.#lastKey, key) >= 0)
         throw new DecodeError('keys are out of order');
       if (key[0] !== namespace) throw new DecodeError('a key belongs to another namespace');
-      if (this.#tail.candidateBlock(key) !== block) throw new DecodeError('a key is missing from the filter or index');
+      if (!this.#tail.mayContain(key, blocks)) throw new DecodeError('a key is missing from the filter');
       const facts = this.#describe(key, value);
       this.#digest.add(row);
       this.#sum.add(row);

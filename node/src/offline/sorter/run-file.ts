@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import { defined } from '@shortlink/common/assert.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { compareBytes } from '@shortlink/common/bytes.ts';
-import { BlockIndex, encodeBlockIndex, separatorOf } from '../../core/chunk/tail/block-index.ts';
+import { BlockIndex, decodeBlockIndex, encodeBlockIndex, separatorOf } from '../../core/chunk/tail/block-index.ts';
 import type { BlockIndexData, BlockIndexEntry } from '../../core/chunk/tail/block-index.ts';
 import { StoreCorruptError } from '../../ports/kv-engine.ts';
 import type { KeyRange, Row } from '../../ports/kv-engine.ts';
@@ -64,8 +64,8 @@ export class RunFile implements Disposable {
       });
       this.#length += page.length;
     }
-    const pages = new BlockIndex(encodeBlockIndex(entries, [])).copyData((size) => new SharedArrayBuffer(size));
-    return { offset: start, pages };
+    const index = new BlockIndex(decodeBlockIndex(encodeBlockIndex(entries, []), { crc32 }));
+    return { offset: start, pages: index.copyData((size) => new SharedArrayBuffer(size)) };
   }
 
   /** Reads one page at most. */

@@ -129,9 +129,9 @@ root.run(async () => {
   root.reportMetrics(reportIntervalMs, () => {
     root.metrics.set('shortlink_node_chunk_tail_bytes', library.tailBytes);
     root.metrics.set('shortlink_node_chunk_tail_limit_bytes', config.chunks.tailCacheBytes);
-    const { indexBytes, filterBytes } = library.neededTailBytes;
-    root.metrics.set('shortlink_node_chunk_tail_needed_bytes', indexBytes, { part: 'index' });
-    root.metrics.set('shortlink_node_chunk_tail_needed_bytes', filterBytes, { part: 'filter' });
+    const needed = library.neededTailBytes;
+    for (const part of ['index', 'pages', 'filter'] as const)
+      root.metrics.set('shortlink_node_chunk_tail_needed_bytes', needed[part], { part });
     void diskCache.releaseIfDiskLow().catch(root.fatal);
   });
   void keepTailsCurrent(cold, reader);

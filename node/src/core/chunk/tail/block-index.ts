@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
+//
+// The index that finds the block of a key. It is stored as one list of entries. Opening a chunk divides that list into
+// pages, and derives a top level with the first separator and a checksum of each page. Only the top level must stay in
+// memory, because a page can be read from the chunk when it is needed (ADR 0093). index-page.ts searches a page.
+import { defined } from '@shortlink/common/assert.ts';
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { commonPrefixLength, compareBytes, copyBytes } from '@shortlink/common/bytes.ts';
+import type { ChunkCodec } from '../format/chunk-codec.ts';
 import { chunkLimits } from '../format/chunk-limits.ts';
-
-/** The location of a block, and the metadata that a reader needs before reading it. */
-export interface BlockEntry {
-  readonly offset: number;
-  readonly storedBytes: number;
-  /** The CRC-32 of the stored bytes. */
-  readonly crc: number;
-  readonly rowCount: number;
-  /** Size of the keys and values. */
-  readonly rawBytes: number;
-  /** The latest expiry time of the block's rows. Undefined if any row in the block never expires. */
-  readonly latestExpiryMs: number | undefined;
-}
+import { copyBuffer } from '../format/copy-buffer.ts';
+import type { Allocate } from '../format/copy-buffer.ts';
+import { IndexPage } from './index-page.ts';
+import type { BlockEntry, BlockRange, NumberedBlock } from './index-page.ts';
 
 export interface BlockIndexEntry extends BlockEntry {
   /** A key that is less than or equal to every key in this block, and greater than every key in earlier blocks. */
@@ -69,29 +66,30 @@ export function encodeBlockIndex(blocks: readonly BlockIndexEntry[], filters: re
   return writer.finish();
 }
 
-/** Non-negative integers. */
-type Integers = Uint16Array | Uint32Array | Float64Array;
+/** The number of blocks in a page. It is not part of the format. */
+const pageBlocks = 64;
 
-/** A decoded index as plain data. It uses typed arrays, because a node may have millions of blocks. */
-export interface BlockIndexData {
-  readonly separators: Uint8Array;
-  /** The offset of each separator. One extra element holds the offset at which the last separator ends. */
+type Checksums = Pick<ChunkCodec, 'crc32'>;
+
+/** One element for each page. All but `crcs` have an extra element, which marks the end of the last page. */
+interface TopLevel {
+  /** The position of the page's first separator in `separators`. */
   readonly starts: Uint32Array;
-  /** The offset of each block. One extra element holds the offset at which the last block ends. */
-  readonly offsets: Integers;
+  /** The offset of the page's first block in the chunk. */
+  readonly offsets: Float64Array;
+  /** The position of the page in the stored index. */
+  readonly positions: Uint32Array;
   readonly crcs: Uint32Array;
-  readonly rowCounts: Integers;
-  readonly rawBytes: Integers;
-  /**
-   * The latest expiry time of each block's rows, or Infinity if any row in the block never expires. The array ends with
-   * the last block that expires.
-   */
-  readonly expiries: Float64Array;
-  readonly filters: readonly FilterEntry[];
 }
 
-/** Returns zeroed memory of the given size. */
-export type Allocate = (bytes: number) => ArrayBufferLike;
+/** A verified index as plain data. It uses typed arrays, because a node may have millions of pages. */
+export interface BlockIndexData extends TopLevel {
+  readonly blockCount: number;
+  readonly separators: Uint8Array;
+  readonly filters: readonly FilterEntry[];
+  /** The stored index. Undefined if it was dropped to save memory. */
+  readonly pages: Uint8Array | undefined;
+}
 
 /** Finds the only block of a chunk that may contain a key. */
 export class BlockIndex {
@@ -99,63 +97,38 @@ export class BlockIndex {
   readonly filters: readonly FilterEntry[];
   /** Size of all blocks. */
   readonly dataBytes: number;
-  readonly memoryBytes: number;
   readonly data: BlockIndexData;
 
-  /**
-   * Decodes a stored index, or uses the result of `copyData` without copying it.
-   * @throws DecodeError
-   */
-  constructor(source: Uint8Array | BlockIndexData) {
-    const data = 'offsets' in source ? source : decodeBlockIndex(source);
+  /** Uses the result of `decodeBlockIndex` or `copyData` without copying it. */
+  constructor(data: BlockIndexData) {
     this.data = data;
-    this.blockCount = data.crcs.length;
-    this.dataBytes = data.offsets[this.blockCount] ?? 0;
+    this.blockCount = data.blockCount;
+    this.dataBytes = data.offsets[data.crcs.length] ?? 0;
     this.filters = data.filters;
-    const { filters: _, ...arrays } = data;
-    this.memoryBytes = Object.values(arrays).reduce((sum, array) => sum + array.byteLength, 0);
+  }
+
+  get topLevelBytes(): number {
+    const { separators, starts, offsets, positions, crcs } = this.data;
+    return [separators, starts, offsets, positions, crcs].reduce((sum, array) => sum + array.byteLength, 0);
   }
 
   copyData(allocate: Allocate): BlockIndexData {
-    const { separators, starts, offsets, crcs, rowCounts, rawBytes, expiries, filters } = this.data;
+    const { separators, starts, offsets, positions, crcs, pages } = this.data;
     return {
+      ...this.data,
       separators: new Uint8Array(copyBuffer(separators, allocate)),
       starts: new Uint32Array(copyBuffer(starts, allocate)),
-      offsets: narrowed(offsets, allocate),
+      offsets: new Float64Array(copyBuffer(offsets, allocate)),
+      positions: new Uint32Array(copyBuffer(positions, allocate)),
       crcs: new Uint32Array(copyBuffer(crcs, allocate)),
-      rowCounts: narrowed(rowCounts, allocate),
-      rawBytes: narrowed(rawBytes, allocate),
-      expiries: new Float64Array(copyBuffer(expiries, allocate)),
-      filters,
+      pages: pages && new Uint8Array(copyBuffer(pages, allocate)),
     };
   }
 
-  separator(block: number): Uint8Array {
-    const { separators, starts } = this.data;
-    return separators.subarray(starts[block], starts[block + 1]);
-  }
-
-  entry(block: number): BlockEntry {
-    const { offsets, crcs, rowCounts, rawBytes, expiries } = this.data;
-    const offset = offsets[block] ?? 0;
-    const expiry = expiries[block] ?? Infinity;
-    return {
-      offset,
-      storedBytes: (offsets[block + 1] ?? 0) - offset,
-      crc: crcs[block] ?? 0,
-      rowCount: rowCounts[block] ?? 0,
-      rawBytes: rawBytes[block] ?? 0,
-      latestExpiryMs: expiry === Infinity ? undefined : expiry,
-    };
-  }
-
-  /**
-   * Returns the only block that may contain `key`, or -1 if there is none. That is the last block whose separator is at
-   * most `key`.
-   */
-  blockOf(key: Uint8Array): number {
+  /** Returns the last page whose first separator is at most `key`, or -1 if there is none. */
+  pageOf(key: Uint8Array): number {
     let low = 0;
-    let high = this.blockCount;
+    let high = this.data.crcs.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#compareSeparator(middle, key) <= 0) low = middle + 1;
@@ -164,11 +137,72 @@ export class BlockIndex {
     return low - 1;
   }
 
+  blocksOf(page: number): BlockRange {
+    return { firstBlock: page * pageBlocks, endBlock: Math.min(this.blockCount, (page + 1) * pageBlocks) };
+  }
+
+  /** Returns the size of the blocks that a page lists. */
+  dataBytesOf(page: number): number {
+    const { offsets } = this.data;
+    return (offsets[page + 1] ?? 0) - (offsets[page] ?? 0);
+  }
+
+  /** Returns where a page is within the stored index. */
+  positionOf(page: number): { readonly position: number; readonly length: number } {
+    const { positions } = this.data;
+    const position = positions[page] ?? 0;
+    return { position, length: (positions[page + 1] ?? 0) - position };
+  }
+
+  /** Returns undefined if the pages are not in memory. */
+  residentPage(page: number): IndexPage | undefined {
+    const { pages, positions } = this.data;
+    return pages && this.#open(page, pages.subarray(positions[page], positions[page + 1]));
+  }
+
+  /**
+   * Verifies a page that was read from the chunk.
+   * @throws DecodeError
+   */
+  checkedPage(page: number, bytes: Uint8Array, codec: Checksums): IndexPage {
+    const crc = this.data.crcs[page];
+    const actual = codec.crc32(bytes);
+    if (actual !== crc) throw new DecodeError(`its checksum is ${actual} instead of ${crc}`);
+    return this.#open(page, bytes);
+  }
+
+  /** Returns the only block that may contain `key`, or -1 if there is none. The pages must be in memory. */
+  blockOf(key: Uint8Array): number {
+    const page = this.pageOf(key);
+    return page < 0 ? -1 : this.#required(page).blockOf(key);
+  }
+
+  /** The pages must be in memory. */
+  entry(block: number): NumberedBlock {
+    return this.#required(pageOfBlock(block)).entry(block);
+  }
+
+  /** The pages must be in memory. */
+  separator(block: number): Uint8Array {
+    return this.#required(pageOfBlock(block)).separator(block);
+  }
+
+  #required(page: number): IndexPage {
+    return defined(this.residentPage(page), 'the pages of an index');
+  }
+
+  #open(page: number, bytes: Uint8Array): IndexPage {
+    const { separators, starts, offsets } = this.data;
+    const { firstBlock, endBlock } = this.blocksOf(page);
+    const separator = separators.subarray(starts[page], starts[page + 1]);
+    return new IndexPage(bytes, { firstBlock, endBlock, offset: offsets[page] ?? 0, separator });
+  }
+
   /** Compares in place, because creating a view would take longer than the comparison. */
-  #compareSeparator(block: number, key: Uint8Array): number {
+  #compareSeparator(page: number, key: Uint8Array): number {
     const { separators, starts } = this.data;
-    const start = starts[block] ?? 0;
-    const length = (starts[block + 1] ?? 0) - start;
+    const start = starts[page] ?? 0;
+    const length = (starts[page + 1] ?? 0) - start;
     for (let i = 0; i < length && i < key.length; i++) {
       const difference = (separators[start + i] ?? 0) - (key[i] ?? 0);
       if (difference !== 0) return difference;
@@ -177,59 +211,45 @@ export class BlockIndex {
   }
 }
 
-/** Copies the contents of an array into new memory. */
-export function copyBuffer({ buffer, byteOffset, byteLength }: ArrayBufferView, allocate: Allocate): ArrayBufferLike {
-  const copy = allocate(byteLength);
-  new Uint8Array(copy).set(new Uint8Array(buffer, byteOffset, byteLength));
-  return copy;
+export function pageOfBlock(block: number): number {
+  return Math.floor(block / pageBlocks);
 }
 
-/** Copies integers into the smallest type of array that can hold them. */
-function narrowed(values: Integers, allocate: Allocate = (bytes) => new ArrayBuffer(bytes)): Integers {
-  let max = 0;
-  for (const value of values) max = Math.max(max, value);
-  let copy: Integers;
-  if (max < 2 ** 16) copy = new Uint16Array(allocate(2 * values.length));
-  else if (max < 2 ** 32) copy = new Uint32Array(allocate(4 * values.length));
-  else copy = new Float64Array(allocate(8 * values.length));
-  copy.set(values);
-  return copy;
-}
-
-type BlockColumns = Omit<BlockIndexData, 'separators' | 'filters'>;
-
-function decodeBlockIndex(bytes: Uint8Array): BlockIndexData {
+/**
+ * Validates every entry of a stored index, and derives the top level. The result refers to `bytes`.
+ * @throws DecodeError
+ */
+export function decodeBlockIndex(bytes: Uint8Array, codec: Checksums): BlockIndexData {
   const reader = new ByteReader(bytes);
-  const count = reader.varint();
+  const blockCount = reader.varint();
   // A block needs at least ten bytes in the index, so a wrong count is detected before large arrays are allocated.
-  if (count > chunkLimits.blocksMax || count * 10 > bytes.length)
-    throw new DecodeError(`invalid index block count ${count}`);
-  const columns = {
-    starts: new Uint32Array(count + 1),
-    offsets: new Float64Array(count + 1),
-    crcs: new Uint32Array(count),
-    rowCounts: new Uint32Array(count),
-    rawBytes: new Uint32Array(count),
-    expiries: new Float64Array(count),
+  if (blockCount > chunkLimits.blocksMax || blockCount * 10 > bytes.length)
+    throw new DecodeError(`invalid index block count ${blockCount}`);
+  const pageCount = Math.ceil(blockCount / pageBlocks);
+  const top = {
+    starts: new Uint32Array(pageCount + 1),
+    offsets: new Float64Array(pageCount + 1),
+    positions: new Uint32Array(pageCount + 1),
+    crcs: new Uint32Array(pageCount),
   };
-  const data = { ...columns, separators: readBlocks(reader, columns), filters: readFilters(reader) };
+  const separators = readBlocks(reader, blockCount, top);
+  const filters = readFilters(reader);
   reader.end();
-  return {
-    ...data,
-    offsets: narrowed(data.offsets),
-    rowCounts: narrowed(data.rowCounts),
-    rawBytes: narrowed(data.rawBytes),
-    expiries: data.expiries.slice(0, data.expiries.findLastIndex(Number.isFinite) + 1),
-  };
+  for (let page = 0; page < pageCount; page++)
+    top.crcs[page] = codec.crc32(bytes.subarray(top.positions[page], top.positions[page + 1]));
+  return { ...top, blockCount, separators, filters, pages: bytes };
 }
 
-/** Fills the columns, and returns the separators. */
-function readBlocks(reader: ByteReader, columns: BlockColumns): Uint8Array {
+/** Fills the top level except for its checksums, and returns the first separator of each page. */
+function readBlocks(reader: ByteReader, blockCount: number, top: TopLevel): Uint8Array {
   const separators = new ByteWriter();
   // Reuse one buffer, because allocating one per separator would dominate a chunk's first lookup.
   const separator = new Uint8Array(chunkLimits.keyMaxBytes);
   let length = 0;
-  for (let block = 0; block < columns.crcs.length; block++) {
+  let totalLength = 0;
+  let offset = 0;
+  top.positions[0] = reader.offset;
+  for (let block = 0; block < blockCount; block++) {
     const shared = reader.varint();
     const rest = reader.bytes();
     if (shared > length || shared + rest.length > chunkLimits.keyMaxBytes)
@@ -238,22 +258,27 @@ function readBlocks(reader: ByteReader, columns: BlockColumns): Uint8Array {
       throw new DecodeError(`the separator of block ${block} is out of order`);
     separator.set(rest, shared);
     length = shared + rest.length;
-    separators.raw(separator.subarray(0, length));
-    if (separators.length > chunkLimits.separatorsMaxBytes) throw new DecodeError('the separators are too long');
-    columns.starts[block + 1] = separators.length;
-    readEntry(reader, columns, block);
+    totalLength += length;
+    if (totalLength > chunkLimits.separatorsMaxBytes) throw new DecodeError('the separators are too long');
+    if (block % pageBlocks === 0) separators.raw(separator.subarray(0, length));
+    offset += readFields(reader, block);
+    const next = pageOfBlock(block) + 1;
+    top.starts[next] = separators.length;
+    top.offsets[next] = offset;
+    top.positions[next] = reader.offset;
   }
   return separators.finishOwned();
 }
 
-function readEntry(reader: ByteReader, columns: BlockColumns, block: number): void {
+/** Validates the fields that follow a separator, and returns the block's stored size. */
+function readFields(reader: ByteReader, block: number): number {
   const storedBytes = reader.varint();
-  columns.crcs[block] = reader.uint32();
+  reader.uint32();
   const rowCount = reader.varint();
   const rawBytes = reader.varint();
   const hasExpiry = reader.uint8();
   if (hasExpiry > 1) throw new DecodeError(`invalid expiry for block ${block}`);
-  columns.expiries[block] = hasExpiry === 1 ? reader.varint() : Infinity;
+  if (hasExpiry === 1) reader.varint();
   const isPossible =
     storedBytes > 0 &&
     storedBytes <= chunkLimits.blockMaxStoredBytes &&
@@ -261,9 +286,7 @@ function readEntry(reader: ByteReader, columns: BlockColumns, block: number): vo
     rowCount <= chunkLimits.blockMaxRows &&
     rawBytes <= chunkLimits.blockMaxRawBytes;
   if (!isPossible) throw new DecodeError(`block ${block} has an invalid size: ${storedBytes} bytes, ${rowCount} rows`);
-  columns.offsets[block + 1] = (columns.offsets[block] ?? 0) + storedBytes;
-  columns.rowCounts[block] = rowCount;
-  columns.rawBytes[block] = rawBytes;
+  return storedBytes;
 }
 
 function readFilters(reader: ByteReader): FilterEntry[] {

@@ -2,11 +2,12 @@
 import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
 import { zlibChunkCodec } from '../../../adapters/system/zlib-chunk-codec.ts';
 import { ChunkReader } from '../chunk-reader.ts';
-import type { BlockLoader } from '../chunk-reader.ts';
+import type { Loader } from '../chunk-reader.ts';
 import { openTail } from '../chunk-source.ts';
 import type { ChunkSource } from '../chunk-source.ts';
 import { ChunkWriter } from '../chunk-writer.ts';
 import type { ChunkSummary } from '../chunk-writer.ts';
+import type { Block } from '../format/block.ts';
 import { defaultChunkParameters } from '../format/chunk-parameters.ts';
 import type { ChunkParameters } from '../format/chunk-parameters.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
@@ -60,7 +61,7 @@ export class BytesSource implements ChunkSource {
 
 export async function openBytes(
   bytes: Uint8Array,
-  options: { readonly source?: ChunkSource; readonly loadBlock?: BlockLoader; readonly tailBytes?: number } = {},
+  options: { readonly source?: ChunkSource; readonly loadBlock?: Loader<Block>; readonly tailBytes?: number } = {},
 ): Promise<ChunkReader> {
   const source = options.source ?? new BytesSource(bytes);
   const tail = await openTail(source, { codec, chunkBytes: bytes.length, tailBytes: options.tailBytes });

@@ -2,15 +2,19 @@
 // Encodes the dictionaries and tables (URL prefixes, creators, times) that a chunk stores once for all its blocks.
 import { ByteReader, DecodeError } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { copyBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkCodec } from '../../chunk/format/chunk-codec.ts';
 import { chunkLimits } from '../../chunk/format/chunk-limits.ts';
+import { copyBuffer } from '../../chunk/format/copy-buffer.ts';
+import type { Allocate } from '../../chunk/format/copy-buffer.ts';
 import { readFrame, writeFrame } from '../../chunk/format/frame.ts';
 import type { Compression } from '../../chunk/format/frame.ts';
 import { decodeNumbers, encodeNumbers, unzigzag, zigzag } from '../../chunk/format/number-column.ts';
-import { CreatorTable } from './creator-table.ts';
+import { CreatorTable, decodeCreatorTable } from './creator-table.ts';
+import type { CreatorTableData } from './creator-table.ts';
 import type { ReadableLinkModel, WritableLinkModel } from './link-model.ts';
 import { Timeline } from './timeline.ts';
-import type { TimelineKnot } from './timeline.ts';
+import type { TimelineData, TimelineKnot } from './timeline.ts';
 import { UrlPrefixes } from './url-prefixes.ts';
 
 /** Data that all blocks of a chunk share and that is needed to decode them. */
@@ -20,6 +24,15 @@ export interface ChunkModel {
   readonly rowDictionary: Uint8Array | undefined;
   /** Approximate memory after decoding. */
   readonly memoryBytes: number;
+}
+
+/** A decoded model as plain data, so that threads can share its memory. */
+export interface ChunkModelData {
+  readonly prefixes: readonly Uint8Array[];
+  readonly timeline: TimelineData;
+  readonly creators: CreatorTableData;
+  readonly dictionary: Uint8Array | undefined;
+  readonly rowDictionary: Uint8Array | undefined;
 }
 
 export interface WritableChunkModel {
@@ -45,19 +58,41 @@ export function encodeChunkModel({ links, rowDictionary }: WritableChunkModel, c
  * Decodes a model.
  * @throws DecodeError
  */
-export function decodeChunkModel(bytes: Uint8Array, codec: ChunkCodec): ChunkModel {
+export function decodeChunkModel(bytes: Uint8Array, codec: ChunkCodec): ChunkModelData {
   const reader = new ByteReader(bytes);
-  const prefixes = new UrlPrefixes(readPrefixes(reader));
+  const prefixes = readPrefixes(reader);
   const timeline = readTimeline(reader);
   const creatorCount = countOf(reader, chunkLimits.creatorsMax, 'creators');
   const names = readFrame(reader, { codec, maxBytes: chunkLimits.creatorsMaxBytes });
-  const creators = new CreatorTable(names, creatorCount);
+  const creators = decodeCreatorTable(names, creatorCount);
   const dictionary = readDictionary(reader, codec);
   const rowDictionary = readDictionary(reader, codec);
   reader.end();
+  return { prefixes, timeline, creators, dictionary, rowDictionary };
+}
+
+/** Uses the data without copying it. */
+export function chunkModelOf(data: ChunkModelData): ChunkModel {
+  const { dictionary, rowDictionary } = data;
+  const prefixes = new UrlPrefixes(data.prefixes);
+  const timeline = new Timeline(data.timeline);
+  const creators = new CreatorTable(data.creators);
   const dictionaryBytes = (dictionary?.length ?? 0) + (rowDictionary?.length ?? 0);
   const memoryBytes = timeline.memoryBytes + creators.memoryBytes + dictionaryBytes;
   return { links: { prefixes, timeline, creators, dictionary }, rowDictionary, memoryBytes };
+}
+
+/** Returns the model with its large arrays in memory from `allocate`. */
+export function copyModelData(data: ChunkModelData, allocate: Allocate): ChunkModelData {
+  const { prefixes, timeline, creators, dictionary, rowDictionary } = data;
+  const copy = (array: ArrayBufferView): ArrayBufferLike => copyBuffer(array, allocate);
+  return {
+    prefixes,
+    timeline: { revisions: new Float64Array(copy(timeline.revisions)), times: new Float64Array(copy(timeline.times)) },
+    creators: { names: new Uint8Array(copy(creators.names)), starts: new Uint32Array(copy(creators.starts)) },
+    dictionary: dictionary && new Uint8Array(copy(dictionary)),
+    rowDictionary: rowDictionary && new Uint8Array(copy(rowDictionary)),
+  };
 }
 
 const empty = new Uint8Array(0);
@@ -68,7 +103,8 @@ function readPrefixes(reader: ByteReader): Uint8Array[] {
     const prefix = reader.bytes();
     if (prefix.length === 0 || prefix.length > chunkLimits.urlPrefixMaxBytes)
       throw new DecodeError(`invalid URL prefix length ${prefix.length}`);
-    return prefix;
+    // A view would keep the stored model in memory.
+    return copyBytes(prefix);
   });
 }
 
@@ -88,11 +124,10 @@ function writeTimeline(writer: ByteWriter, knots: readonly TimelineKnot[]): void
   writer.varint(knots.length).bytes(encodeNumbers(revisions)).bytes(encodeNumbers(times));
 }
 
-function readTimeline(reader: ByteReader): Timeline {
+function readTimeline(reader: ByteReader): TimelineData {
   const count = countOf(reader, chunkLimits.timelineMaxKnots, 'knots');
   const revisions = decodeNumbers(reader.bytes(), count);
   const times = decodeNumbers(reader.bytes(), count);
-  const knots: TimelineKnot[] = [];
   let revision = -1;
   let timeMs = 0;
   for (let i = 0; i < count; i++) {
@@ -100,9 +135,10 @@ function readTimeline(reader: ByteReader): Timeline {
     timeMs += unzigzag(times[i] ?? 0);
     if (!Number.isSafeInteger(revision) || !Number.isSafeInteger(timeMs))
       throw new DecodeError('a timeline point exceeds 2^53');
-    knots.push({ revision, timeMs });
+    revisions[i] = revision;
+    times[i] = timeMs;
   }
-  return new Timeline(knots);
+  return { revisions, times };
 }
 
 function readDictionary(reader: ByteReader, codec: ChunkCodec): Uint8Array | undefined {

@@ -38,27 +38,37 @@ export class CreatorTableBuilder {
   }
 }
 
+export interface CreatorTableData {
+  readonly names: Uint8Array;
+  /** The offset of each name, which begins with its length. */
+  readonly starts: Uint32Array;
+}
+
+/**
+ * Finds the names of a stored table.
+ * @throws DecodeError
+ */
+export function decodeCreatorTable(names: Uint8Array, count: number): CreatorTableData {
+  const starts = new Uint32Array(count);
+  const reader = new ByteReader(names);
+  for (let i = 0; i < count; i++) {
+    starts[i] = reader.offset;
+    reader.bytes();
+  }
+  reader.end();
+  return { names, starts };
+}
+
 /** The read-only creator table of a stored chunk. */
 export class CreatorTable {
   readonly memoryBytes: number;
   readonly #names: Uint8Array;
-  /** The offset of each name, which begins with its length. */
   readonly #starts: Uint32Array;
 
-  /**
-   * Reads a table.
-   * @throws DecodeError
-   */
-  constructor(names: Uint8Array, count: number) {
+  constructor({ names, starts }: CreatorTableData) {
     this.#names = names;
-    this.#starts = new Uint32Array(count);
-    const reader = new ByteReader(names);
-    for (let i = 0; i < count; i++) {
-      this.#starts[i] = reader.offset;
-      reader.bytes();
-    }
-    reader.end();
-    this.memoryBytes = names.length + this.#starts.byteLength;
+    this.#starts = starts;
+    this.memoryBytes = names.length + starts.byteLength;
   }
 
   get count(): number {

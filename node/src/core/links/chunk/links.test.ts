@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { linkRows } from '../../chunk/testing/state-rows.ts';
 import { decodeLinkRow } from '../rows/link-row.ts';
 import { codeNumber, writeCode } from './code-numbers.ts';
-import { CreatorTable, CreatorTableBuilder, unlistedCreator } from './creator-table.ts';
+import { CreatorTable, CreatorTableBuilder, decodeCreatorTable, unlistedCreator } from './creator-table.ts';
 import { joinLinkValue, splitLinkValue } from './link-value.ts';
 import { Timeline } from './timeline.ts';
 import { chooseUrlPrefixes, UrlPrefixes } from './url-prefixes.ts';
@@ -137,7 +137,7 @@ describe('the table of creators', () => {
     const builder = new CreatorTableBuilder();
     const places = ['bob', 'carol', 'bob', '', 'dave'].map((name) => builder.idOf(utf8(name)));
     expect(places).toEqual([1, 2, 1, 3, 4]);
-    const table = new CreatorTable(builder.names(), builder.count);
+    const table = new CreatorTable(decodeCreatorTable(builder.names(), builder.count));
     expect(table.nameOf(2)).toEqual(utf8('carol'));
     expect(table.nameOf(3)).toEqual(utf8(''));
     expect(() => table.nameOf(0)).toThrow(DecodeError);
@@ -153,6 +153,6 @@ describe('the table of creators', () => {
     expect(builder.idOf(long(0))).toBe(1);
     const names = builder.names();
     expect(names.length).toBeLessThanOrEqual(1024 * 1024);
-    expect(new CreatorTable(names, builder.count).count).toBe(i - 1);
+    expect(new CreatorTable(decodeCreatorTable(names, builder.count)).count).toBe(i - 1);
   });
 });

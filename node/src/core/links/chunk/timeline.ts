@@ -6,6 +6,12 @@ export interface TimelineKnot {
   readonly timeMs: number;
 }
 
+/** The knots as two columns, in ascending revision order. */
+export interface TimelineData {
+  readonly revisions: Float64Array;
+  readonly times: Float64Array;
+}
+
 /**
  * Estimates a link's creation or change time from its revision, so that a chunk only has to store the offset from the
  * estimate. A shard's revisions and times increase together, so a few points (knots) approximate the curve well. A poor
@@ -15,10 +21,10 @@ export class Timeline {
   readonly #revisions: Float64Array;
   readonly #times: Float64Array;
 
-  /** Creates a timeline from knots in ascending revision order. */
-  constructor(knots: readonly TimelineKnot[]) {
-    this.#revisions = Float64Array.from(knots, (knot) => knot.revision);
-    this.#times = Float64Array.from(knots, (knot) => knot.timeMs);
+  /** Creates a timeline from knots in ascending revision order, or uses columns without copying them. */
+  constructor(knots: readonly TimelineKnot[] | TimelineData) {
+    this.#revisions = 'times' in knots ? knots.revisions : Float64Array.from(knots, (knot) => knot.revision);
+    this.#times = 'times' in knots ? knots.times : Float64Array.from(knots, (knot) => knot.timeMs);
   }
 
   get count(): number {

@@ -217,9 +217,12 @@ describe('the disk cache', () => {
   });
 });
 
-it('preloads only large tails that fit in the cache, starting with local copies', () => {
+it('preloads only large tails whose required part fits in the cache, starting with local copies', () => {
   const chunks = Object.entries({ remote: 100_000, small: 1000, huge: 1_000_000, self: 100_000 }).map(
     ([holder, tailBytes]) => ({ object: chunkObject(holder, { tailBytes }), holders: [holder] }),
   );
-  expect([...newLibrary().library.toPreload(chunks)].map(({ object }) => object.name)).toEqual(['self', 'remote']);
+  const preloaded = (tailCacheBytes: number): string[] =>
+    [...newLibrary({ tailCacheBytes }).library.toPreload(chunks)].map(({ object }) => object.name);
+  expect(preloaded(200_000)).toEqual(['self', 'remote']);
+  expect(preloaded(600_000)).toEqual(['self', 'remote', 'huge']);
 });

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { assert, defined } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
 import { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
@@ -7,6 +8,8 @@ import type { ChunkSource } from '../../../core/chunk/chunk-source.ts';
 import type { Block } from '../../../core/chunk/format/block.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import { ChunkCorruptError } from '../../../core/chunk/format/chunk-corrupt-error.ts';
+import type { OptionalPart } from '../../../core/chunk/tail/chunk-tail.ts';
+import { IndexPage } from '../../../core/chunk/tail/index-page.ts';
 import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
 import type { ChunkCopies, ChunkPeers } from '../../../ports/chunk-peers.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -18,7 +21,7 @@ import { ObjectMissingError, objectSource } from '../object-store/object-source.
 import { ByteCache } from './byte-cache.ts';
 import type { DiskCache } from './disk-cache.ts';
 import { TailCache } from './tail-cache.ts';
-import type { TailSizes } from './tail-cache.ts';
+import type { RankedChunks, TailSizes } from './tail-cache.ts';
 
 /** The tier that served a read. */
 export type ReadTier = 'local' | 'cache' | 'holder' | 'store';
@@ -47,8 +50,8 @@ export interface ChunkLibraryOptions {
 }
 
 const preloadMinBytes = 64 * 1024;
-/** A decoded index takes up to about this many times the stored size of its tail. */
-const tailExpansion = 1.5;
+/** The required part of a tail is rarely larger than this, because most of it is the model. */
+const requiredTypicalBytes = 512 * 1024;
 
 /**
  * Reads each chunk from the nearest source: the local copy, the disk cache, another node or the object store. It caches
@@ -57,7 +60,8 @@ const tailExpansion = 1.5;
 export class ChunkLibrary {
   readonly #options: ChunkLibraryOptions;
   readonly #tails: TailCache;
-  readonly #blocks: ByteCache<Block>;
+  /** Also holds the pages of indexes that were read on demand. */
+  readonly #blocks: ByteCache<Block | IndexPage>;
   /**
    * The chunks that have a damaged copy on this or another node. An entry remains until this node has a new copy. The
    * value `skipped` means that reads bypass the chunk's copies. The value `needed` means that the object in the object
@@ -68,9 +72,9 @@ export class ChunkLibrary {
 
   constructor(options: ChunkLibraryOptions) {
     this.#options = options;
-    const { tailCacheBytes: maxBytes, codec, clock, onTailReleased: onReleased } = options;
-    this.#tails = new TailCache({ maxBytes, codec, clock, onReleased });
-    this.#blocks = new ByteCache<Block>(options.blockCacheBytes, (block) => block.memoryBytes, {
+    const { tailCacheBytes: maxBytes, clock, onTailReleased: onReleased } = options;
+    this.#tails = new TailCache({ maxBytes, clock, onReleased });
+    this.#blocks = new ByteCache<Block | IndexPage>(options.blockCacheBytes, (block) => block.memoryBytes, {
       maxBytes: options.blockHeapBytes ?? Number.POSITIVE_INFINITY,
       sizeOf: (block) => block.heapBytes,
     });
@@ -110,25 +114,26 @@ export class ChunkLibrary {
     return this.with(chunk, async () => this.#tails.share(chunk.object.name));
   }
 
-  /** Releases the tails of all other chunks. The chunks are in the order in which their filters get memory. */
-  retain(chunks: readonly HeldObject[]): void {
-    this.#tails.retain(chunks.map(({ object }) => object.name));
+  /** Releases the tails of all other chunks. */
+  retain({ newer, oldest }: RankedChunks<HeldObject>): void {
+    this.#tails.retain({ newer: newer.map(nameOf), oldest: oldest.map(nameOf) });
   }
 
-  /** Returns the chunks whose filters were dropped, and now fit again. */
-  toRestore(chunks: readonly HeldObject[]): HeldObject[] {
-    const names = this.#tails.restorable();
-    return chunks.filter(({ object }) => names.has(object.name));
+  /** Returns the parts of these chunks' tails that were dropped, and now fit again. */
+  toRestore(chunks: readonly HeldObject[]): { readonly chunk: HeldObject; readonly part: OptionalPart }[] {
+    const byName = new Map(chunks.map((chunk) => [nameOf(chunk), chunk]));
+    const parts = this.#tails.restorable().filter(({ name }) => byName.has(name));
+    return parts.map(({ name, part }) => ({ chunk: defined(byName.get(name), name), part }));
   }
 
   /** Throws like `with`. */
-  async restoreFilter(chunk: HeldObject): Promise<void> {
-    this.#tails.restore(chunk.object.name, await this.with(chunk, async (reader) => reader.readFilter()));
+  async restore(chunk: HeldObject, part: OptionalPart): Promise<void> {
+    this.#tails.restore(chunk.object.name, await this.with(chunk, async (reader) => reader.readPart(part)));
   }
 
   /**
-   * Yields each new chunk whose tail is slow to load on demand, and whose index still fits in the cache. Local copies
-   * come first, because the other sources may be unavailable.
+   * Yields each new chunk whose tail is slow to load on demand, and whose required part still fits in the cache. Local
+   * copies come first, because the other sources may be unavailable.
    */
   *toPreload(chunks: readonly HeldObject[]): Generator<HeldObject> {
     const { self, tailCacheBytes } = this.#options;
@@ -136,7 +141,7 @@ export class ChunkLibrary {
     for (const chunk of chunks.toSorted((a, b) => Number(isLocal(b)) - Number(isLocal(a)))) {
       const { name, tailBytes } = chunk.object;
       if (tailBytes < preloadMinBytes || this.#tails.wasLoaded(name)) continue;
-      if (this.#tails.needed.indexBytes + tailExpansion * tailBytes <= tailCacheBytes) yield chunk;
+      if (this.#tails.needed.index + Math.min(tailBytes, requiredTypicalBytes) <= tailCacheBytes) yield chunk;
     }
   }
 
@@ -175,9 +180,17 @@ export class ChunkLibrary {
     const { name, sizeBytes: chunkBytes, tailBytes } = chunk.object;
     const source = this.#source(chunk, usedTiers);
     const tail = await this.#tails.get(name, async () => openTail(source, { codec, chunkBytes, tailBytes }));
-    const loadBlock = async (block: number, read: () => Promise<Block>): Promise<Block> =>
-      this.#blocks.get(`${name} ${block}`, read);
-    return new ChunkReader({ tail, source, codec, loadBlock });
+    const loadBlock = async (number: number, read: () => Promise<Block>): Promise<Block> => {
+      const block = await this.#blocks.get(`${name} ${number}`, read);
+      assert(!(block instanceof IndexPage), 'a block is cached under its own key');
+      return block;
+    };
+    const loadPage = async (number: number, read: () => Promise<IndexPage>): Promise<IndexPage> => {
+      const page = await this.#blocks.get(`${name} page ${number}`, read);
+      assert(page instanceof IndexPage, 'a page is cached under its own key');
+      return page;
+    };
+    return new ChunkReader({ tail, source, codec, loadBlock, loadPage });
   }
 
   /**
@@ -210,6 +223,10 @@ export class ChunkLibrary {
     };
     return { read };
   }
+}
+
+function nameOf({ object }: HeldObject): string {
+  return object.name;
 }
 
 /**

@@ -3,6 +3,7 @@ import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { sizeOfRows } from '../../../core/chunk/chunk-reader.ts';
 import type { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
+import { sampleKeys } from '../../../core/chunk/sample-keys.ts';
 import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
 import type { HeldObject } from '../../../core/lifecycle/plan-holdings.ts';
@@ -66,7 +67,7 @@ export class ColdService implements ColdTier, TailSharing {
 
   /**
    * Updates the cached tails if the chunks of this node's replicas have changed. Releases the tails of other chunks, and
-   * then loads large tails, and the filters that fit again, one at a time. A chunk that cannot be read is skipped.
+   * then loads large tails, and the parts of tails that fit again, one at a time. A chunk that cannot be read is skipped.
    */
   async refreshTails(replicas: readonly ShardScope[], signal: { readonly aborted: boolean }): Promise<void> {
     const { reader, library } = this.#options;
@@ -77,13 +78,15 @@ export class ColdService implements ColdTier, TailSharing {
     const versions = JSON.stringify(sets);
     if (versions === this.#refreshedVersions) return;
     const runs = sets.map(({ scope, version }) => this.#sets.runs(scope, version));
-    const chunks = byFilterBenefit(runs.flatMap((ofShard) => ofShard ?? []));
+    const newer = byFilterBenefit(runs.flatMap((ofShard) => ofShard?.slice(0, -1) ?? []));
+    const oldest = byFilterBenefit(runs.flatMap((ofShard) => ofShard?.slice(-1) ?? []));
+    const chunks = [...newer, ...oldest];
     // A set that has just changed must not lose its tails. The next call sees its new version.
-    if (!runs.includes(undefined)) library.retain(chunks);
+    if (!runs.includes(undefined)) library.retain({ newer, oldest });
     for (const chunk of library.toPreload(chunks)) if (!signal.aborted) await this.shareTail(chunk);
-    for (const chunk of library.toRestore(chunks))
-      if (!signal.aborted) await library.restoreFilter(chunk).catch(ignoreUnreadable);
-    // No lookup loads a dropped filter, so the next call must retry one that could not be read.
+    for (const { chunk, part } of library.toRestore(chunks))
+      if (!signal.aborted) await library.restore(chunk, part).catch(ignoreUnreadable);
+    // No lookup loads a dropped part, so the next call must retry one that could not be read.
     if (library.toRestore(chunks).length === 0) this.#refreshedVersions = versions;
   }
 
@@ -94,7 +97,7 @@ export class ColdService implements ColdTier, TailSharing {
     const rows = await this.#lookUp(runs, rowNeeds, async (reader, keys) => reader.getMany(keys));
     const freeNeeds = query.needs.filter((need) => need.kind === 'free');
     const maybePresent = await this.#lookUp(runs, freeNeeds, async (reader, keys) =>
-      reader.tail.hasFilter ? keys.map((key) => (reader.mayContain(key) ? key : undefined)) : reader.getMany(keys),
+      reader.tail.has('filter') ? keys.map((key) => (reader.mayContain(key) ? key : undefined)) : reader.getMany(keys),
     );
     const found: ColdFound[] = [];
     for (const need of query.needs) {
@@ -153,14 +156,10 @@ export class ColdService implements ColdTier, TailSharing {
     const blocks: { suffix: Uint8Array; bytes: number }[] = [];
     let bytes = 0;
     for (const chunk of runs.flatMap((run) => run.chunks).filter(({ object }) => isInRange(object, range))) {
-      const tail = await this.#options.library.with(chunk, async (reader) => reader.tail);
-      for (let block = 0; block < tail.index.blockCount; block++) {
-        if (tail.namespaceOf(block) !== namespace) continue;
-        bytes += tail.index.entry(block).storedBytes;
-        if (bytes < everyBytes) continue;
-        blocks.push({ suffix: tail.index.separator(block).slice(1), bytes });
-        bytes = 0;
-      }
+      const spacing = { everyBytes, carriedBytes: bytes };
+      const sample = await this.#options.library.with(chunk, async (reader) => sampleKeys(reader, namespace, spacing));
+      for (const one of sample.keys) blocks.push({ suffix: one.key.slice(1), bytes: one.bytes });
+      bytes = sample.carriedBytes;
     }
     return { kind: 'sample', blocks };
   }

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import { ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
+import type { OptionalPart } from '../../../core/chunk/tail/chunk-tail.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { SharedTail } from '../../../ports/cold-tier.ts';
 import { ByteCache } from './byte-cache.ts';
 
 export interface TailCacheOptions {
   readonly maxBytes: number;
-  readonly codec: ChunkCodec;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   /** Called when this thread has released shared memory. */
   readonly onReleased?: ((bytes: number) => void) | undefined;
@@ -18,38 +17,51 @@ interface CachedTail {
   shared?: SharedTail | undefined;
 }
 
-export interface TailSizes {
-  readonly indexBytes: number;
-  readonly filterBytes: number;
+/** The memory of each part of a tail. `index` is the part that every lookup needs: the top level and the model. */
+export type TailSizes = Readonly<Record<'index' | OptionalPart, number>>;
+
+/** The chunks in use. Within each list, earlier chunks get memory first. */
+export interface RankedChunks<T> {
+  /** The chunks of all runs but the oldest of each shard. Most lookups pass through them without finding their key. */
+  readonly newer: readonly T[];
+  readonly oldest: readonly T[];
+}
+
+export interface ChunkPart {
+  readonly name: string;
+  readonly part: OptionalPart;
 }
 
 /**
- * No tail is shared for this long after an index was evicted. Shared memory is freed only once every thread has
+ * No tail is shared for this long after another was evicted. Shared memory is freed only once every thread has
  * collected it, so a cache that is too small must not pass each tail that it loads through shared memory.
  */
 const afterEvictionMs = 10_000;
 
 /**
- * Caches the indexes and filters of chunks for the whole node (`chunks.tailCacheBytes`). Every lookup needs an index, so
- * one is evicted only if the indexes alone exceed the limit. A filter merely saves the read of a block that lacks the
- * key, so filters get the remaining memory. They get it in a fixed order, because random codes have no locality.
+ * Caches the tails of chunks for the whole node (`chunks.tailCacheBytes`). Every lookup needs the top level of an index
+ * and the model, so a tail is evicted only if those alone exceed the limit. The optional parts merely save reads, and
+ * get the remaining memory. They get it in a fixed order, because random codes have no locality: first the filters of
+ * newer runs, which save a page and a block in nearly every lookup; then the pages of the indexes; and last the filters
+ * of the oldest runs, which help only if a key does not exist.
  *
  * When another thread requests a tail, the tail moves to shared memory, so there is still only one copy. It is revoked
- * from the other threads when it is evicted, or when it loses or regains its filter.
+ * from the other threads when it is evicted, or when it loses or regains a part.
  */
 export class TailCache {
   readonly #options: TailCacheOptions;
-  /** Its limit applies only to the indexes. */
+  /** Its limit applies only to the required parts. */
   readonly #tails: ByteCache<CachedTail>;
   /** The chunks that have been loaded, including evicted ones. */
   readonly #sizes = new Map<string, TailSizes>();
   #ranks = new Map<string, number>();
+  #oldest: ReadonlySet<string> = new Set();
   #evictedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: TailCacheOptions) {
     this.#options = options;
-    this.#tails = new ByteCache<CachedTail>(options.maxBytes, ({ tail }) => tail.indexMemoryBytes);
-    this.#tails.onAdd = () => this.#dropExcessFilters();
+    this.#tails = new ByteCache<CachedTail>(options.maxBytes, ({ tail }) => tail.requiredBytes);
+    this.#tails.onAdd = () => this.#dropExcessParts();
     this.#tails.onDrop = (cached, isEviction) => {
       if (isEviction) this.#evictedMs = options.clock.monotonicMs();
       this.#revoke(cached);
@@ -64,51 +76,52 @@ export class TailCache {
   /** The memory that the loaded chunks would take without a limit. */
   get needed(): TailSizes {
     const total = (part: keyof TailSizes): number => [...this.#sizes.values()].reduce((sum, one) => sum + one[part], 0);
-    return { indexBytes: total('indexBytes'), filterBytes: total('filterBytes') };
+    return { index: total('index'), pages: total('pages'), filter: total('filter') };
   }
 
   wasLoaded(name: string): boolean {
     return this.#sizes.has(name);
   }
 
-  /** The returned tail may lack its filter. */
+  /** The returned tail may lack its optional parts. */
   async get(name: string, load: () => Promise<ChunkTail>): Promise<ChunkTail> {
     const cached = await this.#tails.get(keyOf(name), async () => {
       const tail = await load();
-      this.#sizes.set(name, { indexBytes: tail.indexMemoryBytes, filterBytes: tail.filterBytes });
+      this.#sizes.set(name, { index: tail.requiredBytes, pages: tail.indexBytes, filter: tail.filterBytes });
       return { tail };
     });
     return cached.tail;
   }
 
-  /** Forgets all other chunks. The names are in the order in which their filters get memory. */
-  retain(names: readonly string[]): void {
-    this.#ranks = new Map(names.map((name, rank) => [name, rank]));
+  /** Forgets all other chunks. */
+  retain({ newer, oldest }: RankedChunks<string>): void {
+    this.#ranks = new Map([...newer, ...oldest].map((name, rank) => [name, rank]));
+    this.#oldest = new Set(oldest);
     for (const name of this.#sizes.keys()) if (!this.#ranks.has(name)) this.forget(name);
   }
 
-  /** Returns the chunks whose filters were dropped, but would now be kept. */
-  restorable(): ReadonlySet<string> {
-    const wanted = [...this.#allotFilters()].filter(({ cached, fits }) => fits && !cached.tail.hasFilter);
-    return new Set(wanted.map(({ name }) => name));
+  /** Returns the parts that were dropped, but would now be kept. */
+  restorable(): ChunkPart[] {
+    const wanted = this.#allot().filter(({ cached, part, fits }) => fits && !cached.tail.has(part));
+    return wanted.map(({ name, part }) => ({ name, part }));
   }
 
-  /** Replaces a cached tail with one that has its filter. */
+  /** Replaces a cached tail with one that has another part. */
   restore(name: string, tail: ChunkTail): void {
     const cached = this.#tails.peek(keyOf(name));
     if (cached === undefined) return;
     this.#revoke(cached);
     cached.tail = tail;
-    this.#dropExcessFilters();
+    this.#dropExcessParts();
   }
 
-  /** Returns undefined if the tail is not cached, or if the indexes do not fit. */
+  /** Returns undefined if the tail is not cached, or if the required parts do not fit. */
   share(name: string): SharedTail | undefined {
     const cached = this.#tails.peek(keyOf(name));
     if (cached === undefined || cached.shared !== undefined) return cached?.shared;
     if (this.#options.clock.monotonicMs() - this.#evictedMs < afterEvictionMs) return undefined;
     const data = cached.tail.copyData((bytes) => new SharedArrayBuffer(bytes));
-    cached.tail = new ChunkTail(data, this.#options.codec);
+    cached.tail = new ChunkTail(data);
     cached.shared = { data, isRevoked: new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)) };
     return cached.shared;
   }
@@ -118,26 +131,34 @@ export class TailCache {
     this.#sizes.delete(name);
   }
 
-  #dropExcessFilters(): void {
+  #dropExcessParts(): void {
     if (this.bytes <= this.#options.maxBytes) return;
-    for (const { cached, fits } of this.#allotFilters()) {
-      if (fits || !cached.tail.hasFilter) continue;
+    for (const { cached, part, fits } of this.#allot()) {
+      if (fits || !cached.tail.has(part)) continue;
       this.#revoke(cached);
-      cached.tail = cached.tail.withFilter(undefined, this.#options.codec);
+      cached.tail = cached.tail.without(part);
     }
   }
 
-  /** Divides the memory that the indexes leave among the filters. A chunk without a rank is new, and comes first. */
-  *#allotFilters(): Generator<{ readonly name: string; readonly cached: CachedTail; readonly fits: boolean }> {
-    const rankOf = (name: string): number => this.#ranks.get(name) ?? -1;
+  /** Divides the memory that the required parts leave. A chunk without a rank is new, and comes first. */
+  #allot(): (ChunkPart & { readonly cached: CachedTail; readonly fits: boolean })[] {
+    const chunks = [...this.#sizes.keys()]
+      .flatMap((name) => {
+        const cached = this.#tails.peek(keyOf(name));
+        return cached === undefined ? [] : [{ name, cached, rank: this.#ranks.get(name) ?? -1 }];
+      })
+      .toSorted((a, b) => a.rank - b.rank);
     let freeBytes = this.#options.maxBytes - this.#tails.bytes;
-    for (const name of [...this.#sizes.keys()].toSorted((a, b) => rankOf(a) - rankOf(b))) {
-      const cached = this.#tails.peek(keyOf(name));
-      if (cached === undefined) continue;
-      const fits = cached.tail.filterBytes <= freeBytes;
-      if (fits) freeBytes -= cached.tail.filterBytes;
-      yield { name, cached, fits };
-    }
+    const grant = (part: OptionalPart, among: typeof chunks) =>
+      among.map(({ name, cached }) => {
+        const { length } = cached.tail.rangeOf(part);
+        const fits = length <= freeBytes;
+        if (fits) freeBytes -= length;
+        return { name, cached, part, fits };
+      });
+    const newer = chunks.filter(({ name }) => !this.#oldest.has(name));
+    const oldest = chunks.filter(({ name }) => this.#oldest.has(name));
+    return [...grant('filter', newer), ...grant('pages', chunks), ...grant('filter', oldest)];
   }
 
   #revoke(cached: CachedTail): void {

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import { ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
 import type { SharedTail, TailSharing } from '../../../ports/cold-tier.ts';
@@ -9,12 +8,10 @@ type Loan = 'requested' | 'denied' | { readonly tail: ChunkTail; readonly isRevo
 /** A serving thread's references to the filters and indexes that the cold thread keeps in shared memory. */
 export class BorrowedTails {
   readonly #sharing: TailSharing;
-  readonly #codec: ChunkCodec;
   readonly #loans = new Map<string, Loan>();
 
-  constructor(sharing: TailSharing, codec: ChunkCodec) {
+  constructor(sharing: TailSharing) {
     this.#sharing = sharing;
-    this.#codec = codec;
   }
 
   /** Returns a chunk's tail if this thread has it. Otherwise requests it for later calls. */
@@ -38,7 +35,7 @@ export class BorrowedTails {
   async #request({ object, holders }: ChunkRecord): Promise<void> {
     this.#loans.set(object.name, 'requested');
     const shared = await this.#sharing.shareTail({ object, holders });
-    const loan = shared && { tail: new ChunkTail(shared.data, this.#codec), isRevoked: shared.isRevoked };
+    const loan = shared && { tail: new ChunkTail(shared.data), isRevoked: shared.isRevoked };
     this.#loans.set(object.name, loan ?? 'denied');
   }
 }

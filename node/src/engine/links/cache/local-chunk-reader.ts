@@ -3,7 +3,8 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import { decodeStoredBlock } from '../../../core/chunk/stored-block.ts';
-import type { ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
+import type { ByteRange, ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
+import type { IndexPage } from '../../../core/chunk/tail/index-page.ts';
 import { candidateOf } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkRun } from '../../../core/lifecycle/chunk-set.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
@@ -27,11 +28,17 @@ export interface LocalChunkReaderOptions {
   readonly onSlowRead: () => void;
 }
 
-/** A block that may contain a key, or `unknown` if this thread cannot tell. */
-type Candidate = { readonly name: string; readonly tail: ChunkTail; readonly block: number } | 'unknown';
+/** A page of a chunk's index, one of whose blocks may contain a key. */
+interface Candidate {
+  readonly name: string;
+  readonly tail: ChunkTail;
+  readonly page: number;
+}
 
 /** Decoding a larger block would delay other visitors. Only a chunk whose index overflowed has such blocks. */
 const blockMaxRawBytes = 32 * 1024;
+/** A larger page also lists blocks with very long keys, which are not links. */
+const pageMaxBytes = 32 * 1024;
 const linkNamespace = Uint8Array.of(namespaces.link);
 
 /**
@@ -51,7 +58,7 @@ export class LocalChunkReader {
     this.#options = options;
     // This thread reads blocks only from local copies. For a tail, the holders are merely a hint to the cold thread.
     this.#sets = new ChunkSets(options.reader);
-    this.#tails = new BorrowedTails(options.tails, options.codec);
+    this.#tails = new BorrowedTails(options.tails);
     this.#disk = new SlowDiskGuard(options.clock, options.onSlowRead);
     const scratch = new Uint8Array(blockMaxRawBytes);
     this.#blockCodec = {
@@ -84,7 +91,7 @@ export class LocalChunkReader {
     return runs.some((run) => {
       const candidate = this.#candidateIn(run, key);
       if (candidate === undefined) return false;
-      return candidate === 'unknown' || candidate.tail.hasFilter || this.#read(candidate, key) !== undefined;
+      return candidate === 'unknown' || candidate.tail.has('filter') || this.#read(candidate, key) !== undefined;
     });
   }
 
@@ -97,27 +104,44 @@ export class LocalChunkReader {
     return this.#tails.sweep();
   }
 
-  /** Returns the only block of a run that may contain the key, if there is one. */
-  #candidateIn(run: ChunkRun, key: Uint8Array): Candidate | undefined {
+  /** Returns where a run may have the key, undefined if it does not, or `unknown` if this thread cannot tell. */
+  #candidateIn(run: ChunkRun, key: Uint8Array): Candidate | 'unknown' | undefined {
     const chunk = candidateOf(run, key);
     if (chunk === undefined) return undefined;
     const tail = this.#tails.get(chunk);
     if (tail === undefined) return 'unknown';
-    const block = tail.candidateBlock(key);
-    return block === undefined ? undefined : { name: chunk.object.name, tail, block };
+    const page = tail.candidatePage(key);
+    return page === undefined ? undefined : { name: chunk.object.name, tail, page };
   }
 
-  #read({ name, tail, block }: Exclude<Candidate, 'unknown'>, key: Uint8Array): Uint8Array | 'unknown' | undefined {
-    const { files, onRead } = this.#options;
-    const { offset, storedBytes, rawBytes } = tail.index.entry(block);
-    const bytes = rawBytes > blockMaxRawBytes ? undefined : this.#disk.run(() => files.read(name, offset, storedBytes));
-    if (bytes === undefined) return 'unknown';
-    onRead(storedBytes);
+  #read(candidate: Candidate, key: Uint8Array): Uint8Array | 'unknown' | undefined {
+    const { name, tail } = candidate;
     try {
+      const page = tail.index.residentPage(candidate.page) ?? this.#readPage(candidate);
+      if (page === undefined) return 'unknown';
+      const number = tail.blockIn(page, key);
+      if (number === undefined) return undefined;
+      const block = page.entry(number);
+      if (block.rawBytes > blockMaxRawBytes) return 'unknown';
+      const bytes = this.#readBytes(name, { offset: block.offset, length: block.storedBytes });
+      if (bytes === undefined) return 'unknown';
       return decodeStoredBlock(tail, block, bytes, this.#blockCodec).get(key, concatBytes);
     } catch (error) {
       if (error instanceof DecodeError) return 'unknown';
       throw error;
     }
+  }
+
+  /** The next read overwrites the page. */
+  #readPage({ name, tail, page }: Candidate): IndexPage | undefined {
+    const range = tail.rangeOfPage(page);
+    const bytes = range.length > pageMaxBytes ? undefined : this.#readBytes(name, range);
+    return bytes && tail.index.checkedPage(page, bytes, this.#blockCodec);
+  }
+
+  #readBytes(name: string, { offset, length }: ByteRange): Uint8Array | undefined {
+    const bytes = this.#disk.run(() => this.#options.files.read(name, offset, length));
+    if (bytes !== undefined) this.#options.onRead(length);
+    return bytes;
   }
 }

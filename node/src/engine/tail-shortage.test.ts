@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
+import { compareBytes } from '@shortlink/common/bytes.ts';
 import { expect, it } from 'vitest';
 import { FakeDisk, FakePlatter } from '../../sim/disk/disk.ts';
 import { MemoryChunkFiles } from '../../sim/disk/memory-chunk-files.ts';
@@ -24,7 +25,9 @@ const old = await chunkOf(1, links.slice(0, 300));
 const middle = await chunkOf(2, links.slice(300, 440));
 const recent = await chunkOf(3, links.slice(440, 500));
 const chunks = [old, middle, recent];
-const indexBytes = chunks.reduce((sum, { tail }) => sum + tail.indexMemoryBytes, 0);
+const requiredBytes = chunks.reduce((sum, { tail }) => sum + tail.requiredBytes, 0);
+const pageBytes = chunks.reduce((sum, { tail }) => sum + tail.indexBytes, 0);
+const newerFilterBytes = middle.tail.filterBytes + recent.tail.filterBytes;
 const oldRows = old.rows.slice(0, 50);
 
 async function chunkOf(generation: number, rows: readonly ChunkRow[]) {
@@ -36,13 +39,14 @@ async function chunkOf(generation: number, rows: readonly ChunkRow[]) {
 }
 
 /** Opens a node that has loaded all three runs. By default, the oldest filter would fit, but only without the others. */
-async function openNode(filterBytes = old.tail.filterBytes) {
+async function openNode({ spareBytes = pageBytes + old.tail.filterBytes, blockCacheBytes = 0 } = {}) {
   const reader = new FakeDisk(new FakePlatter());
   const files = new MemoryChunkFiles();
   const clock = { nowMs: () => 0, monotonicMs: () => 0, cpuWaitMs: () => 0 };
   const timers = { after: () => () => {} };
   const bucket = new MemoryBucket();
   const reads: number[] = [];
+  const corruptCopies: string[] = [];
   const library = new ChunkLibrary({
     files,
     peers: { read: async () => undefined },
@@ -50,10 +54,10 @@ async function openNode(filterBytes = old.tail.filterBytes) {
     objects: new SimObjectStore({ bucket, clock, timers }),
     codec,
     clock,
-    tailCacheBytes: indexBytes + filterBytes,
-    blockCacheBytes: 0,
+    tailCacheBytes: requiredBytes + spareBytes,
+    blockCacheBytes,
     onRead: (_, bytes) => void reads.push(bytes),
-    onCorruptCopy: () => {},
+    onCorruptCopy: (name, isLocal) => void corruptCopies.push(`${isLocal ? 'local' : 'remote'} ${name}`),
   });
   const fail = (error: unknown): void => expect.fail(String(error));
   const cold = new ColdService({ reader, library, clock, timers, onMissing: fail, onFatal: fail });
@@ -93,12 +97,12 @@ async function openNode(filterBytes = old.tail.filterBytes) {
     await nextTurn();
   }
   reads.length = 0;
-  return { library, cold, bucket, local, files, reads, setChunks, query };
+  return { library, cold, bucket, local, files, reads, corruptCopies, setChunks, query };
 }
 
 it('drops the filter of the largest run first, and still reads one block for each old link', async () => {
   const { library, local, reads, query } = await openNode();
-  expect(library.tailBytes).toBe(indexBytes + middle.tail.filterBytes + recent.tail.filterBytes);
+  expect(library.tailBytes).toBe(requiredBytes + pageBytes + newerFilterBytes);
   for (const row of oldRows) {
     expect(local.find(scope, 1, row.key.subarray(1))).toEqual(row.value);
     expect(await query('row', row)).toEqual({ kind: 'row', value: row.value });
@@ -107,16 +111,64 @@ it('drops the filter of the largest run first, and still reads one block for eac
   expect(reads.length).toBeLessThanOrEqual(2 * (oldRows.length + 2));
 });
 
-it('reads at most one block per run, and never a tail, without any filter', async () => {
-  const { library, reads, query } = await openNode(0);
-  for (const row of oldRows) expect(await query('row', row)).toEqual({ kind: 'row', value: row.value });
-  expect(reads.length).toBeLessThanOrEqual(chunks.length * oldRows.length);
+it('keeps the filters of newer runs rather than pages, and reads one page and one block for each old link', async () => {
+  const { library, local, reads } = await openNode({ spareBytes: newerFilterBytes });
+  expect(library.tailBytes).toBe(requiredBytes + newerFilterBytes);
+  for (const row of oldRows) expect(local.find(scope, 1, row.key.subarray(1))).toEqual(row.value);
+  expect(reads.length).toBeGreaterThanOrEqual(2 * oldRows.length);
+  expect(reads.length).toBeLessThanOrEqual(2 * (oldRows.length + 2));
+});
+
+it('reads at most one page and one block per run, and never a tail, with only the required memory', async () => {
+  const { library, local, reads, query } = await openNode({ spareBytes: 0 });
+  for (const row of oldRows) {
+    expect(local.find(scope, 1, row.key.subarray(1))).toEqual(row.value);
+    expect(await query('row', row)).toEqual({ kind: 'row', value: row.value });
+  }
+  expect(reads.length).toBeLessThanOrEqual(2 * 2 * chunks.length * oldRows.length);
   for (const { tail } of chunks) expect(reads).not.toContain(tail.tailBytes);
-  expect(library.tailBytes).toBe(indexBytes);
+  expect(library.tailBytes).toBe(requiredBytes);
+});
+
+it('keeps the pages that it has read in the block cache', async () => {
+  const { reads, query } = await openNode({ spareBytes: 0, blockCacheBytes: 2 ** 20 });
+  const row = defined(oldRows[0], 'a row');
+  await query('row', row);
+  reads.length = 0;
+  expect(await query('row', row)).toEqual({ kind: 'row', value: row.value });
+  expect(reads).toEqual([]);
+});
+
+it('reports a copy with a damaged page, and reads the link from another source', async () => {
+  const { local, files, corruptCopies, query } = await openNode({ spareBytes: 0 });
+  const row = defined(middle.rows[0], 'a row');
+  const { offset } = middle.tail.rangeOfPage(middle.tail.index.pageOf(row.key));
+  files.files.get(middle.name)?.set([(middle.bytes[offset] ?? 0) ^ 1], offset);
+  // A serving thread gives up, also for a link in an older run, which the damaged page might supersede.
+  const hidden = old.rows.find(
+    ({ key }) =>
+      middle.tail.without('filter').candidatePage(key) === middle.tail.index.pageOf(row.key) &&
+      compareBytes(key, middle.record.object.firstKey) > 0 &&
+      compareBytes(key, middle.record.object.lastKey) < 0,
+  );
+  for (const { key } of [row, defined(hidden, 'an older row')])
+    expect(local.find(scope, 1, key.subarray(1))).toBeUndefined();
+  expect(await query('row', row)).toEqual({ kind: 'row', value: row.value });
+  expect(corruptCopies).toEqual([`local ${middle.name}`]);
+});
+
+it('restores the pages of an index when they fit again, but not from a damaged copy', async () => {
+  const { library, files, corruptCopies, setChunks, query } = await openNode({ spareBytes: 0 });
+  const { offset, length } = recent.tail.rangeOf('pages');
+  files.files.get(recent.name)?.fill(0, offset, offset + length);
+  await setChunks([recent]);
+  expect(corruptCopies).toEqual([`local ${recent.name}`]);
+  expect(library.tailBytes).toBe(recent.tail.memoryBytes);
+  for (const row of recent.rows) expect(await query('row', row)).toEqual({ kind: 'row', value: row.value });
 });
 
 it('distinguishes free codes from used ones without filters', async () => {
-  const { local, query } = await openNode(0);
+  const { local, query } = await openNode({ spareBytes: 0 });
   for (const row of [...absent, ...oldRows]) {
     const isFree = absent.includes(row);
     expect(await query('free', row)).toEqual({ kind: 'free', isFree });
@@ -138,7 +190,7 @@ it('restores a filter once its chunk can be read again', async () => {
   files.files.delete(old.name);
   bucket.delete(old.name);
   await setChunks([old]);
-  expect(library.tailBytes).toBe(old.tail.indexMemoryBytes);
+  expect(library.tailBytes).toBe(old.tail.memoryBytes - old.tail.filterBytes);
   files.files.set(old.name, old.bytes);
   await cold.refreshTails([scope], { aborted: false });
   expect(library.tailBytes).toBe(old.tail.memoryBytes);
