@@ -38,6 +38,7 @@ import {
 import { decodeVersion, encodeVersion } from '../../node/src/core/links/rows/link-history.ts';
 import type { LinkVersion } from '../../node/src/core/links/rows/link-history.ts';
 import { decodeLinkRow, encodeDeadLink, encodeLiveLink, withRunMark } from '../../node/src/core/links/rows/link-row.ts';
+import { newLinkRowsProblem } from '../../node/src/core/links/rows/new-link-rows.ts';
 import { resultFromDedupRow, encodeDedupRow } from '../../node/src/core/statemachine/dedup-row.ts';
 import { decodeEntry, encodeEntry } from '../../node/src/core/statemachine/entry-codec.ts';
 import { BucketScanner } from '../../node/src/core/statemachine/rows/bucket-scanner.ts';
@@ -57,8 +58,8 @@ import {
   encodeShardState,
   initialShardState,
 } from '../../node/src/core/statemachine/state/shard-state.ts';
-import { commandResult, loggedCommand } from '../../node/src/core/statemachine/testing/arbitraries.ts';
-import { createLink } from '../../node/src/core/statemachine/testing/commands.ts';
+import { commandResult, loggedCommand, newLink } from '../../node/src/core/statemachine/testing/arbitraries.ts';
+import { createLink, newLinkRows } from '../../node/src/core/statemachine/testing/commands.ts';
 import { chunkRecord, mergeRecord } from '../../node/src/core/statemachine/testing/lifecycle-arbitraries.ts';
 import { decodeSalvageDocument } from '../../node/src/engine/recovery/salvage/salvage-documents.ts';
 import {
@@ -109,6 +110,12 @@ export const targets: readonly Target[] = [
   // This target skips the round-trip check. The decoder leaves expensive validation to the proposer, and therefore
   // accepts some entries that `encodeEntry` would reject.
   { name: 'entry', samples: sampled(entry).map(encodeEntry), parse: decodeEntry, errors: ['DecodeError'] },
+  {
+    name: 'new-link-rows',
+    samples: sampled(fc.tuple(newLink, newLink)).map(newLinkRows),
+    parse: (bytes) => newLinkRowsProblem(bytes, 2),
+    errors: [],
+  },
   codecTarget(
     'log-entry',
     {

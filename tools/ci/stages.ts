@@ -90,7 +90,7 @@ export function integrationStages(): Stage[] {
     onKind(stage('build-kind', ['kind', 'version'])),
     // This stage stops at its coverage goal. Any change to the engine can alter what a seed covers, so it has spare seeds.
     {
-      ...simulator('sim', '--seeds=1..25', '--seconds=30', '--broad', '--splits', '--min-marks=31'),
+      ...simulator('sim', '--seeds=1..25', '--seconds=30', '--broad', '--splits', '--min-marks=32'),
       isBackground: true,
     },
     { ...lives('lives', '--seeds=1..3'), isBackground: true },

@@ -16,7 +16,7 @@ export interface TurnCheckers {
   readonly leases: LeaseWatch;
   readonly timeline: StateTimeline;
   readonly owners: OwnerChecker;
-  readonly coverage: Pick<Coverage, 'entriesDeferred'>;
+  readonly coverage: Pick<Coverage, 'entriesDeferred' | 'writesPaced'>;
 }
 
 /**
@@ -36,6 +36,8 @@ export function checkedTurn(
           invariants.stepped(replica);
           leases.stepped(replica, process);
           if (replica.deferredIndex !== undefined && replica.applyPace.mayDefer) coverage.entriesDeferred();
+          // A split or merge also delays the writes of its source.
+          if (replica.isPaced && !process.engine.replicas.sourceShards.includes(replica.shard)) coverage.writesPaced();
         }
         promises.stepped(stepped.work);
         invariants.appending(stepped.work);

@@ -60,6 +60,7 @@ const rewindMark = 'a stream has lost its tail';
 export const leaderMark = 'a replica becomes leader';
 export const leaseExpiryMark = 'a read lease expires';
 const deferredMark = 'a follower defers committed entries';
+const pacedMark = 'writes wait to share an entry';
 const leasedMark = 'a redirect is served under a lease';
 export const allMarks: readonly string[] = [
   ...[...branchesByText.values()].filter((mark) => mark !== correctionMark),
@@ -70,6 +71,7 @@ export const allMarks: readonly string[] = [
   leaseExpiryMark,
   leasedMark,
   deferredMark,
+  pacedMark,
 ];
 
 /**
@@ -94,6 +96,10 @@ export class Coverage {
 
   entriesDeferred(): void {
     this.#reached(deferredMark);
+  }
+
+  writesPaced(): void {
+    this.#reached(pacedMark);
   }
 
   servedUnderLeases(redirects: number): void {

@@ -68,6 +68,21 @@ export const gatewayMutants: readonly Mutant[] = [
     mutation: { engineFor: readAtOnce },
   },
   {
+    name: 'reads treat deferred entries as applied',
+    knownFrom: 'invariant H-I31: a follower never defers the entries that a read is waiting for',
+    breaks: 'linearizability',
+    alsoAccepts: ['durability', 'batches'],
+    source: [
+      { file: 'engine/host/apply-pace.ts', from: ' && reads.waitingCount === 0', to: '' },
+      {
+        file: 'engine/host/turn-work.ts',
+        from: 'replica.reads.serve(replica.machine.appliedIndex)',
+        to: 'replica.reads.serve(replica.deferredIndex ?? replica.machine.appliedIndex)',
+      },
+    ],
+    mutation: { profile: busyShard([], { isUpgraded: false, hasLeases: false, watchers: 0 }) },
+  },
+  {
     name: 'changes do not invalidate caches',
     knownFrom: 'invariant H-I12: a cached link is used only while the version of its code is current',
     breaks: 'linearizability',

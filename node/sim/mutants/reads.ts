@@ -8,6 +8,7 @@ import { generationRangesThrough, namespaces } from '../../src/core/statemachine
 import type { ShardMachine } from '../../src/engine/machines/shard-machine.ts';
 import type { KvReader, Row } from '../../src/ports/kv-engine.ts';
 import type { Mutant, Mutation } from '../run/mutant.ts';
+import { quietChunks } from './base/profiles.ts';
 import { changedReader } from './changed-store.ts';
 
 const waitLimitMs = 300;
@@ -110,6 +111,14 @@ export const readMutants: readonly Mutant[] = [
     knownFrom: 'Redpanda #10688, #17839: segments overlapped, and merges used stale manifests',
     breaks: 'linearizability',
     mutation: { coldReader: oldestFirst },
+  },
+  {
+    name: 'a batch ignores the codes in chunks',
+    knownFrom: 'ADR 0017: the leader removes the chosen codes that it finds in a chunk',
+    breaks: 'unique codes',
+    alsoAccepts: ['durability'],
+    source: [{ file: 'core/links/commands/create-links.ts', from: 'code.length === 0 || isTaken()', to: 'false' }],
+    mutation: { profile: quietChunks({ thinkMs: 150, isUpgraded: false }) },
   },
   {
     name: 'sweeps one generation too many',

@@ -38,6 +38,7 @@ import type { WatchService } from '../../src/services/data/watch/watches.ts';
 import type { NewLink } from '../../src/services/links/fields/link-fields.ts';
 import { newImportLinks } from '../../src/services/links/import-export/import-links.ts';
 import type { ImportLinks } from '../../src/services/links/import-export/import-links.ts';
+import type { ImportedLink } from '../../src/services/links/import-export/imported-link.ts';
 import { newLinksService } from '../../src/services/links/links.ts';
 import type { LinksService } from '../../src/services/links/links.ts';
 import { newRedirectService } from '../../src/services/links/visit/redirect.ts';
@@ -210,6 +211,12 @@ export class Gateway {
   /** Creates links in one request. Without an idempotency key, the gateway generates one. */
   async createBatch(links: readonly NewLink[], idempotencyKey?: string): Promise<readonly CreateOutcome[]> {
     return this.links.createBatch(links, { deadlineMs: this.deadlineMs, idempotencyKey });
+  }
+
+  /** Imports new links, and returns the code of each one that then exists. */
+  async importBatch(links: readonly ImportedLink[]): Promise<readonly (string | undefined)[]> {
+    const results = await this.#importLinks(links, { deadlineMs: this.deadlineMs, onConflict: 'fail' });
+    return results.map(({ status, code }) => (status === 'created' || status === 'exists' ? code : undefined));
   }
 
   async listLinks(creatorId: string): Promise<readonly Link[]> {

@@ -238,6 +238,8 @@ export class Workload {
       return found !== undefined;
     }
     const link = { url: `https://example.com/${this.#values++}`, code };
+    if (this.#values % 2 === 0)
+      return this.#reuseInBatch(node, link.url, [code, ...known.slice(0, 3).map(([one]) => one)]);
     const outcome = await this.#request(node, async (gateway) => gateway.create(link, undefined).catch(rejectionText));
     if (outcome !== undefined && outcome !== 'conflict')
       violations.add(
@@ -245,6 +247,20 @@ export class Workload {
         `code ${code} already points to ${url}, but creating it again on ${node.name} returned ${outcome}`,
       );
     return outcome !== undefined;
+  }
+
+  /** Tries to create links with codes that are taken. Those of one shard share a command. */
+  async #reuseInBatch(node: SimNode, url: string, codes: readonly string[]): Promise<boolean> {
+    const links = [...new Set(codes)].map((code) => ({ url, code }));
+    const outcomes = await this.#request(node, async (gateway) => gateway.createBatch(links));
+    for (const outcome of outcomes ?? []) {
+      if (outcome.ok)
+        this.#options.violations.add(
+          'unique codes',
+          `a batch on ${node.name} took the code ${outcome.link.code} again`,
+        );
+    }
+    return outcomes !== undefined;
   }
 
   /**
@@ -256,9 +272,13 @@ export class Workload {
     const batch = new Batch(this.#batches.length, 1 + random.int(batchMaxLinks));
     this.#batches.push(batch);
     const send = async (to: SimNode): Promise<boolean> => {
-      const outcomes = await this.#request(to, (gateway) => gateway.createBatch(batch.links, batch.idempotencyKey));
-      batch.recordOutcomes(outcomes ?? []);
-      return outcomes?.every(({ ok }) => ok) ?? false;
+      const codes = await this.#request(to, async (gateway) => {
+        if (batch.isImport) return gateway.importBatch(batch.links);
+        const outcomes = await gateway.createBatch(batch.links, batch.idempotencyKey);
+        return outcomes.map((outcome) => (outcome.ok ? outcome.link.code : undefined));
+      });
+      batch.recordCodes(codes ?? []);
+      return codes !== undefined && !codes.includes(undefined);
     };
     const isCreated = await send(node);
     if (batch.idempotencyKey !== undefined) await send(await this.#atAnyNode(random).next(node));

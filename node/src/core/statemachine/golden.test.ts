@@ -75,6 +75,17 @@ const commands: readonly (readonly [command: Command, hex: string])[] = [
     `0291${dedupHex}080107000361646101750000${'01'.repeat(16)}${'02'.repeat(8)}`,
   ],
   [
+    createLinks(['ab'], {
+      dedup,
+      codeLength: 0,
+      rows: newLinkRows([{ url: 'u', disabled: true }]),
+      codes: undefined,
+      coldVersion: undefined,
+      chosen: { isImport: true, codes: [utf8('ab')] },
+    }),
+    `0211${dedupHex}0001070203616461017500000101026162`,
+  ],
+  [
     updateLink('ab', { dedup, url: 'u', expiresAtMs: 300, disabled: true, ifRevision: 5, cold }),
     `0202${dedupHex}0261620101750101ac020101010501030103726f77`,
   ],

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
 import { ignoreReasons } from '../../lifecycle/transitions.ts';
 import type { Link } from '../../links/rows/link.ts';
@@ -44,14 +45,19 @@ const create = {
   attributes: extension.attributes,
 };
 
+export const newLink = fc.record({
+  url: text,
+  creatorId: text,
+  expiresAtMs: orUndefined(number),
+  disabled: fc.boolean(),
+  attributes: extension.attributes,
+});
+
 const creates = fc
   .record({
     dedup,
     codeLength: fc.integer({ min: 4, max: 64 }),
-    links: fc.array(fc.record({ url: text, creatorId: text, expiresAtMs: orUndefined(number) }), {
-      minLength: 1,
-      maxLength: 4,
-    }),
+    links: fc.array(newLink, { minLength: 1, maxLength: 4 }),
     drawn: fc.array(fc.boolean(), { minLength: 4, maxLength: 4 }),
     coldVersion: orUndefined(number),
     linkDedups: orUndefined(fc.array(dedup, { minLength: 4, maxLength: 4 })),
@@ -70,6 +76,13 @@ const creates = fc
     ...(linkDedups && { linkDedups: linkDedups.slice(0, links.length) }),
   }));
 
+const chosenCreates = fc.tuple(creates, code, fc.boolean()).map(([command, prefix, isImport]) => ({
+  ...command,
+  codeLength: 0,
+  codes: undefined,
+  chosen: { isImport, codes: Array.from({ length: command.count }, (_, i) => utf8(`${prefix}${i}`)) },
+}));
+
 const sender = fc.record({ name: text, credential: orUndefined(fc.constant('key:1')), writeOwner: orUndefined(text) });
 const actors = fc
   .array(fc.oneof({ weight: 9, arbitrary: sender }, { weight: 1, arbitrary: fc.constant(undefined) }), { maxLength: 5 })
@@ -77,6 +90,7 @@ const actors = fc
 
 const plainCommand: fc.Arbitrary<Command> = fc.oneof(
   creates,
+  chosenCreates,
   fc.record({ ...create, code, generated: fc.boolean() }),
   fc.record({ ...create, code, generated: fc.constant(true), domain: fc.constant('go.example') }),
   fc.record({ ...create, code, generated: fc.constant(true), declined: fc.constant(true as const) }),

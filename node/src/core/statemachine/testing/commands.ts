@@ -68,8 +68,8 @@ export function packCodes(codes: readonly (string | undefined)[], length: number
 
 export function newLinkRows(links: readonly Partial<NewLinkFields>[]): Uint8Array {
   const writer = new ByteWriter();
-  for (const { url = 'https://example.com/', creatorId = 'ada', expiresAtMs } of links)
-    writeNewLink(writer, { url, creatorId, expiresAtMs });
+  for (const link of links)
+    writeNewLink(writer, { url: 'https://example.com/', creatorId: 'ada', expiresAtMs: undefined, ...link });
   return writer.finish();
 }
 
