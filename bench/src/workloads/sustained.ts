@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { assert } from '@shortlink/common/assert.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
+import { eventually } from '../../../e2e/harness/wait.ts';
 import { runClosedLoop } from '../load/closed-loop.ts';
 import type { Operation } from '../load/closed-loop.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
@@ -51,6 +52,7 @@ interface Run {
 
 const periodCount = 5;
 const seed = 9_000_000;
+const searchTimeoutMs = 60_000;
 const catchUpTimeoutMs = 1_800_000;
 
 export async function benchSustained(plan: SustainedPlan, processes: Processes): Promise<{ readonly text: string }> {
@@ -69,9 +71,9 @@ async function measure(plan: SustainedPlan, processes: Processes, name: string, 
   const directory = join(plan.directory, 'shortlink');
   const cluster = await startCluster(processes, { directory, nodes: 3, basePort, settings, build });
   const leader = await putLeaderFirst(cluster);
-  // A node builds its search index at its first search.
-  const search = await fetch(`${leader.api}/api/v1/links:search?limit=1`);
-  assert(search.ok, `the first search failed: ${await search.text()}`);
+  // A node starts its search thread and builds the index at its first search, which may fail meanwhile.
+  const canSearch = async (): Promise<boolean> => (await fetch(`${leader.api}/api/v1/links:search?limit=1`)).ok;
+  await eventually('the first search', canSearch, searchTimeoutMs);
   const session = await httpCreateTarget(cluster, seed, { hasKeys: true }).open();
   let links = 0;
   const create: Operation = async (client) => {
