@@ -120,7 +120,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     webhooks: async () => benchWebhooks({ ...sized, nodes: flags.nodes }, processes),
     'click-storage': async () => benchClickStorage(flags.links),
     analytics: async () => exactly(await benchAnalytics({ ...served, scale: flags['scale-percent'] / 100 }, processes)),
-    campaign: async () => exactly(await benchCampaign(sized, processes)),
+    campaign: async () => exactly(await benchCampaign(served, processes)),
     everyday: async () => benchEveryday({ ...sized, loaded: flags.loaded }, processes),
     idle: async () => benchIdle(plan, processes),
     restart: async () => benchRestart(plan, processes),

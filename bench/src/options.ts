@@ -106,7 +106,7 @@ const flags = {
   loaded: {
     kind: 'string',
     default: '',
-    help: 'Directory that keeps the loaded links, so that later runs reuse them (workloads: analytics, load, scale, screens, everyday, split, shorteners, tail-cache, release).',
+    help: 'Directory that keeps the loaded links, so that later runs reuse them (workloads: analytics, campaign, load, scale, screens, everyday, split, shorteners, tail-cache, release).',
   },
   'scale-percent': {
     kind: 'int',

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the reports of a campaign that has a link for each recipient, on a node with little memory. Every link has its
 // own destination and one visit. The reports are timed before the visits are folded, afterwards, and after a restart.
-import { join } from 'node:path';
+import { cpSync, existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { connect } from '@shortlink/client';
 import { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../../../e2e/harness/test-node.ts';
 import { eventually } from '../../../e2e/harness/wait.ts';
 import { post } from '../analytics/load-year.ts';
-import { peakResidentBytesOf } from '../machine/memory.ts';
+import { memoryOf, peakResidentBytesOf } from '../machine/memory.ts';
 import type { Processes } from '../machine/processes.ts';
 import { BrowserPool } from '../redirects/browser-pool.ts';
 import { median } from '../report/rounds.ts';
@@ -20,6 +21,8 @@ import type { BenchPlan } from './plan.ts';
 
 interface CampaignPlan extends BenchPlan {
   readonly links: number;
+  /** If not empty, this directory keeps the visited links and their search index for later runs. */
+  readonly loaded: string;
 }
 
 type Query = Readonly<Record<string, string>>;
@@ -54,23 +57,46 @@ export async function benchCampaign(
   processes.setups.add(describeSetup(name, [`node.memoryBytes=${memoryLimit}`], process.env));
   const rows: string[][] = [];
   const lines: string[] = [];
+  const record = (step: string, node: TestNode, { ms, cpuMs }: Record<'ms' | 'cpuMs', number>): void => {
+    const time = `${(ms / 1000).toFixed(0)} s (${(cpuMs / 1000).toFixed(0)} CPU s)`;
+    const { residentBytes = 0, anonymousBytes = 0 } = memoryOf(node.pid()) ?? {};
+    const mapped = `${megabytes(residentBytes - anonymousBytes)} are now mapped files`;
+    const line = `${step}: ${time}; ${megabytes(peakResidentBytesOf(node.pid()))} peak RSS; ${mapped}`;
+    lines.push(line);
+    plan.note(line);
+  };
   const measure = async (node: TestNode, phase: string): Promise<void> => {
     plan.progress(`waiting for the indexes, ${phase}`);
-    const { ms, cpuMs } = await timed(node, async () => untilIndexed(node));
-    for (const report of reports) rows.push([phase, ...(await timeReport(node, report, links, plan.rounds))]);
+    const indexing = await timed(node, async () => untilIndexed(node));
     const size = megabytes(await gauge(node, 'shortlink_node_click_index_bytes'));
-    const ready = `${(ms / 1000).toFixed(0)} s (${(cpuMs / 1000).toFixed(0)} CPU s)`;
-    lines.push(`${phase}: index of ${size}, ready in ${ready}; ${megabytes(peakResidentBytesOf(node.pid()))} peak RSS`);
-    plan.note([...rows.slice(-reports.length).map((row) => row.join(' | ')), lines.at(-1)].join('\n'));
+    record(`${phase}, updating the click index of ${size}`, node, indexing);
+    const reporting = await timed(node, async () => {
+      for (const report of reports) rows.push([phase, ...(await timeReport(node, report, links, plan.rounds))]);
+    });
+    for (const row of rows.slice(-reports.length)) plan.note(row.join(' | '));
+    record(`${phase}, all reports`, node, reporting);
   };
-  const unfolded = await start('start', '1h');
-  await load(unfolded.node(0), links, plan);
+  // The configuration of the node has its ports.
+  const kept = plan.loaded === '' ? undefined : resolve(plan.loaded, `campaign-${links}-${plan.basePort}`);
+  const isLoaded = kept !== undefined && existsSync(kept);
+  if (isLoaded) cpSync(kept, cluster.data, { recursive: true });
+  let unfolded = await start(isLoaded ? 'open' : 'start', '1h');
+  if (!isLoaded) {
+    const node = unfolded.node(0);
+    record('visiting the links', node, await timed(node, async () => load(node, links, plan)));
+    record('building the search index', node, await timed(node, async () => untilSearchable(node)));
+  }
+  if (!isLoaded && kept !== undefined) {
+    await unfolded.stop();
+    cpSync(cluster.data, kept, { recursive: true });
+    unfolded = await start('open', '1h');
+  }
   await measure(unfolded.node(0), 'before the folds');
   await unfolded.stop();
   // By default, these folds would be spread over 25 minutes.
   const folded = await start('open', '1s');
   plan.progress('waiting for the folds');
-  await untilFolded(folded.node(0));
+  record('folding', folded.node(0), await timed(folded.node(0), async () => untilFolded(folded.node(0))));
   await measure(folded.node(0), 'after the folds');
   await folded.stop();
   await measure((await start('open', '1h')).node(0), 'after a restart');
@@ -112,13 +138,21 @@ async function untilFolded(node: TestNode): Promise<void> {
   await eventually('the last fold', async () => (await lag()) === 0, waitMs);
 }
 
+async function untilSet(node: TestNode, name: string): Promise<void> {
+  await eventually(name, async () => (await gauge(node, `shortlink_node_${name}`)) > 0, waitMs);
+}
+
+async function untilSearchable(node: TestNode): Promise<void> {
+  // The first search starts the index.
+  await (await fetch(`${node.api}/api/v1/tags`)).arrayBuffer();
+  await untilSet(node, 'search_index_complete');
+}
+
 async function untilIndexed(node: TestNode): Promise<void> {
-  const isSet = async (name: string): Promise<boolean> => (await gauge(node, `shortlink_node_${name}`)) > 0;
-  // A report starts each index. The click index needs one of many links.
-  await request(node, { tag: 'part-0' });
-  await eventually('the search index', async () => isSet('search_index_complete'), waitMs);
+  await untilSearchable(node);
+  // A report of many links starts the index.
   await request(node, { tag: 'mailing' });
-  await eventually('the click index', async () => isSet('click_index_ready'), waitMs);
+  await untilSet(node, 'click_index_ready');
 }
 
 async function timeReport(

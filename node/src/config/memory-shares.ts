@@ -56,7 +56,7 @@ export const internalShares = {
   clickQueryBytes: { percent: 20, minMib: 32, maxMib: 4096, withoutLimitMib: 4096 },
   /** The segments that a fold holds at a time. Once decoded, they can take ten times as much. */
   clickSliceBytes: { percent: 1.25, minMib: 2, maxMib: 16, withoutLimitMib: 16 },
-  /** The distinct referrers and visitor profiles of the click index. */
+  /** The counters by referrer of a report from the click index, and separately those by destination and rule. */
   clickIndexBytes: { percent: 10, minMib: 8, maxMib: 256, withoutLimitMib: 256 },
   /** The page cache of the search index while it scans a shard. */
   searchScanBytes: { percent: 5, minMib: 4, maxMib: 64, withoutLimitMib: 16 },

@@ -30,15 +30,9 @@ export type PartFilter = (day: number, parts: Uint8Array, seriesId: number) => U
 /** Concatenated parts, in their own buffer. The caller must verify their contents. */
 export type PartPage = readonly [day: number, parts: Uint8Array];
 
-export type VisitCounts = readonly [clicks: number, bots: number, previews: number];
-
-/** An entry of a segment that the rows of its series do not include yet. */
-export interface UnfoldedEntry {
-  readonly seriesId: number;
-  readonly position: number | bigint;
-  readonly day: number;
-  readonly counts: VisitCounts;
-  readonly parts: Uint8Array;
+interface SeriesRange {
+  readonly first: number;
+  readonly last: number;
 }
 
 interface DayRange {
@@ -57,32 +51,34 @@ export interface ClickStore {
   /** Undefined if there are no parts. */
   oldestDay(): number | undefined;
   dropBefore(day: number, exceededBytes?: number): void;
-  /** Returns the terms of a list in the order of their numbers. */
-  terms(list: StoredList): Iterable<string>;
+  termCount(list: StoredList): number;
+  /** Returns the terms with these numbers, in their order. Each is one line of text. */
+  terms(list: StoredList, first: number, end: number): readonly string[];
+  findTerm(list: StoredList, term: string): number | undefined;
   addTerm(list: StoredList, number: number, term: string): void;
   /** Stores only a hash of the code. The series needs a state before the next commit. */
   addSeries(id: number, code: string): void;
   /** The state is one line of text. Copies of it can outlast the series, so it must not contain anything that users entered. */
-  setSeries(id: number, state: string, dueMs: number | undefined): void;
+  setSeries(id: number, state: string, totals: Uint8Array, dueMs: number | undefined): void;
   deleteSeries(id: number): void;
   statesOfCode(code: string): readonly string[];
-  /** Returns the states of these series in the same order. */
-  states(ids: readonly number[]): readonly string[];
+  /** Returns the concatenated totals of some series of a block. The caller must verify them. */
+  totals(ids: SeriesRange): Uint8Array;
   /** Returns the states of the series that are due at this time, in the order of their IDs. */
   dueStates(nowMs: number, afterId: number, limit: number): readonly string[];
-  text(number: number): string | undefined;
-  /** After the next commit, no file has a copy of the previous text. */
-  setText(number: number, text: string): void;
+  /** The page is in its own buffer. */
+  linkPage(number: number): Uint8Array | undefined;
+  /** After the next commit, no file has a copy of the previous page. */
+  setLinkPage(number: number, page: Uint8Array): void;
   addPart(key: PartKey, part: Uint8Array): void;
   deleteParts(seriesId: number, fromDay: number, without: PartFilter): void;
   parts(block: number, days: DayRange): Iterable<PartPage>;
-  /** Ignores an entry that it already has. Opening the file deletes all entries. */
-  addUnfolded(entry: UnfoldedEntry): void;
+  /** Adds an entry of a segment that the rows do not include yet, unless it is known. Opening the file deletes all entries. */
+  addUnfolded(seriesId: number, position: number | bigint, parts: Uint8Array): void;
   /** Deletes the entries of a series up to and including a position. */
   deleteUnfolded(seriesId: number, position: number | bigint): void;
-  /** Returns the visits in the entries of each series of a block that has any. */
-  unfoldedCounts(block: number): readonly (readonly [seriesId: number, ...VisitCounts])[];
-  unfoldedParts(seriesIds: readonly number[], days: DayRange): Iterable<PartPage>;
+  /** The day of these pages is 0, because each entry states its own. */
+  unfoldedParts(ids: SeriesRange): Iterable<PartPage>;
   /** Also returns unused space to the file system. */
   commit(): void;
   close(): void;

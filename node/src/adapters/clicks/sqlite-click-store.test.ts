@@ -21,14 +21,15 @@ function setUp() {
   return { store, contents };
 }
 
-test('the files keep no copy of a replaced text, although SQLite moves rows between pages', () => {
+test('the files keep no copy of a replaced page of links, although SQLite moves rows between pages', () => {
   const { store, contents } = setUp();
   const numbers = Array.from({ length: 600 }, (_, number) => number);
-  const set = (number: number, length: number): void => store.setText(number, `code-${number}-${'x'.repeat(length)}`);
+  const set = (number: number, length: number): void =>
+    store.setLinkPage(number, Buffer.from(`code-${number}-${'x'.repeat(length)}`));
   for (const number of numbers) set((number * 7) % numbers.length, 60);
   for (const number of numbers) set((number * 11) % numbers.length, 100 + 30 * (number % 50));
   store.commit();
-  for (const number of numbers) if (number % 2 === 0) store.setText(number, '');
+  for (const number of numbers) if (number % 2 === 0) store.setLinkPage(number, Buffer.from('-'));
   store.commit();
   expect(contents().match(/code-\d*[02468]-/g)).toBeNull();
   expect(contents().match(/code-\d*[13579]-/g)).toHaveLength(300);

@@ -8,12 +8,13 @@ import { DatabaseSync } from 'node:sqlite';
 import type { StatementSync } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 import { blockOf, clusterSeriesId, seriesPerBlock } from '../../ports/click-store.ts';
-import type { ClickStore, PartFilter, PartKey, PartPage, StoredList, UnfoldedEntry } from '../../ports/click-store.ts';
+import type { ClickStore, PartFilter, PartKey, PartPage, StoredList } from '../../ports/click-store.ts';
 
 type Days = Parameters<ClickStore['parts']>[1];
+type SeriesRange = Parameters<ClickStore['totals']>[0];
 
 /** Increase this when the schema, or the encoding of any value, changes. Existing indexes are then rebuilt. */
-const schemaVersion = 4;
+const schemaVersion = 5;
 /** A row ID exceeds the safe integers, so only SQL combines the day with the key within that day. */
 const dayShift = 41;
 const keysPerDay = 2 ** dayShift;
@@ -22,7 +23,7 @@ const seriesPerSharedRow = 128;
 const smallPartBytes = 128;
 /** A page then fits the CPU cache, and is too small for the allocator to map new memory for it. */
 const rowsPerPage = 50;
-const unfoldedSeriesPerPage = 64;
+const entriesPerPage = 256;
 const pageBytes = 8192;
 /** Fewer unused pages are kept for later writes. */
 const freePagesMax = 128;
@@ -45,16 +46,16 @@ const schema = `
   CREATE TABLE terms (
     list TEXT, number INTEGER, value TEXT NOT NULL, checksum INTEGER NOT NULL, PRIMARY KEY (list, number)
   ) WITHOUT ROWID;
-  CREATE TABLE series (id INTEGER PRIMARY KEY, code_hash TEXT NOT NULL, value TEXT, checksum INTEGER, due_ms INTEGER);
+  CREATE INDEX terms_by_value ON terms (list, value);
+  CREATE TABLE series (
+    id INTEGER PRIMARY KEY, totals BLOB, code_hash TEXT NOT NULL, value TEXT, checksum INTEGER, due_ms INTEGER
+  );
   CREATE INDEX series_by_code ON series (code_hash);
   CREATE INDEX due_series ON series (id, due_ms) WHERE due_ms IS NOT NULL;
-  CREATE TABLE texts (number INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, padding BLOB NOT NULL, value TEXT NOT NULL);
+  CREATE TABLE links (number INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, padding BLOB NOT NULL, value BLOB NOT NULL);
   CREATE TABLE parts (key INTEGER PRIMARY KEY, value BLOB NOT NULL);
   CREATE TABLE days (block INTEGER, day INTEGER, bytes INTEGER NOT NULL, PRIMARY KEY (block, day)) WITHOUT ROWID;
-  CREATE TABLE unfolded (
-    series INTEGER, position TEXT, day INTEGER, clicks INTEGER, bots INTEGER, previews INTEGER, value BLOB,
-    PRIMARY KEY (series, position)
-  ) WITHOUT ROWID;
+  CREATE TABLE unfolded (key TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;
 `;
 
 export class SqliteClickStore implements ClickStore {
@@ -96,9 +97,29 @@ export class SqliteClickStore implements ClickStore {
     this.#hasErased = true;
   }
 
-  *terms(list: StoredList): Generator<string> {
-    for (const row of this.#sql('SELECT * FROM terms WHERE list = ? ORDER BY number').iterate(list))
-      yield verified(row, Number(row['number']));
+  termCount(list: StoredList): number {
+    return Number(this.#sql('SELECT count(*) AS count FROM terms WHERE list = ?').get(list)?.['count']);
+  }
+
+  terms(list: StoredList, first: number, end: number): readonly string[] {
+    const statement = this.#sql(`
+      SELECT total(checksum) AS checksums, group_concat(value, char(10)) AS terms
+      FROM terms WHERE list = ? AND number >= ? AND number < ?`);
+    const row = statement.get(list, first, end);
+    const terms = typeof row?.['terms'] === 'string' ? row['terms'].split('\n') : [];
+    const checksums = terms.reduce((sum, term, i) => sum + crc32(term, first + i), 0);
+    if (terms.length !== end - first || checksums !== row?.['checksums'])
+      throw new Error('a term of the index is missing or has a wrong checksum');
+    return terms;
+  }
+
+  findTerm(list: StoredList, term: string): number | undefined {
+    const statement = this.#sql('SELECT * FROM terms INDEXED BY terms_by_value WHERE list = ? AND value = ?');
+    const row = statement.get(list, term);
+    if (row === undefined) return undefined;
+    const number = Number(row['number']);
+    verified(row, number);
+    return number;
   }
 
   addTerm(list: StoredList, number: number, term: string): void {
@@ -112,13 +133,13 @@ export class SqliteClickStore implements ClickStore {
     this.#rows++;
   }
 
-  setSeries(id: number, state: string, dueMs: number | undefined): void {
-    const update = this.#write('UPDATE series SET value = ?, checksum = ?, due_ms = ? WHERE id = ?');
-    update.run(state, crc32(state, id), dueMs ?? null, id);
+  setSeries(id: number, state: string, totals: Uint8Array, dueMs: number | undefined): void {
+    const update = this.#write('UPDATE series SET totals = ?, value = ?, checksum = ?, due_ms = ? WHERE id = ?');
+    update.run(totals, state, crc32(state, id), dueMs ?? null, id);
   }
 
   deleteSeries(id: number): void {
-    this.#write('DELETE FROM unfolded WHERE series = ?').run(id);
+    this.#write('DELETE FROM unfolded WHERE key > ? AND key < ?').run(entryKey(id), entryKey(id + 1));
     this.#write('DELETE FROM series WHERE id = ?').run(id);
     this.#rows--;
     this.#hasErased = true;
@@ -129,16 +150,12 @@ export class SqliteClickStore implements ClickStore {
     return rows.map((row) => verified(row, Number(row['id'])));
   }
 
-  states(ids: readonly number[]): readonly string[] {
-    const statement = this.#sql(`
-      SELECT total(checksum) AS checksums, group_concat(series.value, char(10)) AS states
-      FROM json_each(?) AS ids CROSS JOIN series ON series.id = ids.value`);
-    const row = statement.get(JSON.stringify(ids));
-    const states = typeof row?.['states'] === 'string' ? row['states'].split('\n') : [];
-    const checksums = states.reduce((sum, state, i) => sum + crc32(state, ids[i]), 0);
-    if (states.length !== ids.length || checksums !== row?.['checksums'])
-      throw new Error('a series of the index is missing or has a wrong checksum');
-    return states;
+  totals({ first, last }: SeriesRange): Uint8Array {
+    const statement = this.#sql(
+      `SELECT CAST(group_concat(totals, '') AS BLOB) AS page FROM series WHERE id BETWEEN ? AND ?`,
+    );
+    const page = statement.get(first, last)?.['page'];
+    return page instanceof Uint8Array ? page : new Uint8Array();
   }
 
   dueStates(nowMs: number, afterId: number, limit: number): readonly string[] {
@@ -147,19 +164,22 @@ export class SqliteClickStore implements ClickStore {
     return statement.all(afterId, nowMs, limit).map((row) => verified(row, Number(row['id'])));
   }
 
-  text(number: number): string | undefined {
-    const row = this.#sql('SELECT value, checksum FROM texts WHERE number = ?').get(number);
-    return row && verified(row, number);
+  linkPage(number: number): Uint8Array | undefined {
+    const row = this.#sql('SELECT value, checksum FROM links WHERE number = ?').get(number);
+    if (row === undefined) return undefined;
+    const { value, checksum } = row;
+    if (value instanceof Uint8Array && checksum === crc32(value, number)) return value;
+    throw new Error('a page of links has a wrong checksum');
   }
 
   /**
    * `secure_delete` misses the copies that remain when SQLite moves rows between pages. Only the start of a row is ever
-   * moved, so the padding keeps the text in overflow pages, which are cleared when they are freed.
+   * moved, so the padding keeps the links in overflow pages, which are cleared when they are freed.
    */
-  setText(number: number, text: string): void {
-    const { changes } = this.#write('DELETE FROM texts WHERE number = ?').run(number);
+  setLinkPage(number: number, page: Uint8Array): void {
+    const { changes } = this.#write('DELETE FROM links WHERE number = ?').run(number);
     this.#hasErased ||= changes > 0;
-    this.#write(`INSERT INTO texts VALUES (?, ?, zeroblob(${pageBytes}), ?)`).run(number, crc32(text, number), text);
+    this.#write(`INSERT INTO links VALUES (?, ?, zeroblob(${pageBytes}), ?)`).run(number, crc32(page, number), page);
   }
 
   addPart({ day, seriesId, number }: PartKey, part: Uint8Array): void {
@@ -215,31 +235,26 @@ export class SqliteClickStore implements ClickStore {
     }
   }
 
-  addUnfolded({ seriesId, position, day, counts, parts }: UnfoldedEntry): void {
-    const insert = this.#write('INSERT OR IGNORE INTO unfolded VALUES (?, ?, ?, ?, ?, ?, ?)');
-    insert.run(seriesId, positionKey(position), day, ...counts, parts);
+  addUnfolded(seriesId: number, position: number | bigint, parts: Uint8Array): void {
+    this.#write('INSERT OR IGNORE INTO unfolded VALUES (?, ?)').run(entryKey(seriesId, position), parts);
   }
 
   deleteUnfolded(seriesId: number, position: number | bigint): void {
-    this.#write('DELETE FROM unfolded WHERE series = ? AND position <= ?').run(seriesId, positionKey(position));
+    this.#write('DELETE FROM unfolded WHERE key > ? AND key <= ?').run(
+      entryKey(seriesId),
+      entryKey(seriesId, position),
+    );
   }
 
-  unfoldedCounts(block: number): ReturnType<ClickStore['unfoldedCounts']> {
-    const sums = ['clicks', 'bots', 'previews'].map((name) => `CAST(total(${name}) AS INTEGER) AS ${name}`);
+  *unfoldedParts(ids: SeriesRange): Generator<PartPage> {
     const statement = this.#sql(`
-      SELECT json_group_array(json_array(series, clicks, bots, previews)) AS counts
-      FROM (SELECT series, ${sums.join()} FROM unfolded WHERE series BETWEEN :first AND :last GROUP BY series)`);
-    return JSON.parse(String(statement.get(idsOf(block))?.['counts'])) as ReturnType<ClickStore['unfoldedCounts']>;
-  }
-
-  *unfoldedParts(seriesIds: readonly number[], { first, end }: Days): Generator<PartPage> {
-    const statement = this.#sql(`
-      SELECT day, CAST(group_concat(unfolded.value, '') AS BLOB) AS page
-      FROM json_each(?) AS ids CROSS JOIN unfolded ON series = ids.value WHERE day >= ? AND day < ? GROUP BY day`);
-    for (let at = 0; at < seriesIds.length; at += unfoldedSeriesPerPage) {
-      const ids = JSON.stringify(seriesIds.slice(at, at + unfoldedSeriesPerPage));
-      for (const { day, page } of statement.all(ids, first, end))
-        if (page instanceof Uint8Array) yield [Number(day), page];
+      SELECT count(*) AS count, max(key) AS last, CAST(group_concat(value, '') AS BLOB) AS page
+      FROM (SELECT * FROM unfolded WHERE key > ? AND key < ? ORDER BY key LIMIT ${entriesPerPage})`);
+    for (let after = entryKey(ids.first); ;) {
+      const { count, last, page } = statement.get(after, entryKey(ids.last + 1)) ?? {};
+      if (page instanceof Uint8Array) yield [0, page];
+      if (count !== entriesPerPage || String(last) <= after) return;
+      after = String(last);
     }
   }
 
@@ -314,7 +329,7 @@ function rowId(day: string, keyWithinDay: string): string {
   return `(${day} << ${dayShift} | ${keyWithinDay})`;
 }
 
-function idsOf(block: number): Record<'first' | 'last', number> {
+function idsOf(block: number): SeriesRange {
   return { first: Math.max(clusterSeriesId, (block - 1) * seriesPerBlock + 1), last: block * seriesPerBlock };
 }
 
@@ -323,9 +338,12 @@ function sharedKeyOf(seriesId: number): number {
   return (Math.ceil(seriesId / seriesPerSharedRow) * seriesPerSharedRow + 1) * keysPerSeries - 1;
 }
 
-/** A position can exceed SQLite's integers. Digits of a fixed length have the same order. */
-function positionKey(position: number | bigint): string {
-  return String(position).padStart(20, '0');
+/**
+ * A position can exceed SQLite's integers. Digits of a fixed length have the same order. Without a position, the key
+ * precedes all entries of the series.
+ */
+function entryKey(seriesId: number, position?: number | bigint): string {
+  return String(seriesId).padStart(9, '0') + (position === undefined ? '' : String(position).padStart(20, '0'));
 }
 
 /** With 96 bits, no two codes have the same hash. */

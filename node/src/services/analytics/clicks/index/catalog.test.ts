@@ -9,6 +9,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { SqliteClickStore } from '../../../../adapters/clicks/sqlite-click-store.ts';
 import { linkSeries } from '../../../shared/link-series.ts';
 import { Catalog } from './catalog.ts';
+import { PartCursor } from './part-format.ts';
 
 const series = linkSeries({ code: 'alpha', createRevision: 1 });
 
@@ -32,11 +33,13 @@ function damagedBy(sql: string): Catalog {
 }
 
 test('does not return a changed total', () => {
-  const catalog = damagedBy("UPDATE series SET value = replace(value, ',10,', ',11,')");
-  expect(() => catalog.withTotals([{ id: 1, series }])).toThrow('wrong checksum');
+  const catalog = damagedBy(
+    "UPDATE series SET totals = CAST(substr(totals, 1, 20) || x'0b' || substr(totals, 22) AS BLOB)",
+  );
+  expect(() => new PartCursor(0, catalog.store.totals({ first: 1, last: 1 })).next()).toThrow('wrong checksum');
 });
 
 test('does not skip a lost page of links', () => {
-  const catalog = damagedBy('DELETE FROM texts');
-  expect(() => catalog.links.reader([])(1)).toThrow('a page of links is missing');
+  const catalog = damagedBy('DELETE FROM links');
+  expect(() => catalog.links.read(1, String)).toThrow('a page of links is missing');
 });

@@ -197,7 +197,7 @@ test.each([false, true])('erases a purged link from its files without a report (
   expect(await clicks()).toBe(10);
   index.stop();
   using db = new DatabaseSync(file);
-  const partBytes = 20;
+  const partBytes = 28;
   expect(db.prepare('SELECT sum(length(value)) AS bytes FROM parts').get()).toEqual({ bytes: 20 * partBytes });
 });
 
@@ -213,14 +213,14 @@ test('follows rows that a shorter retention deletes or lets expire', async () =>
 });
 
 test.each([
-  ['a changed count', "UPDATE parts SET value = CAST(substr(value, 1, 16) || x'87' || substr(value, 18) AS BLOB)"],
+  ['a changed count', "UPDATE parts SET value = CAST(substr(value, 1, 20) || x'86' || substr(value, 22) AS BLOB)"],
   ['a lost part', 'DELETE FROM parts WHERE key = (SELECT max(key) FROM parts)'],
-  ['a part that is missing from a shared row', 'UPDATE parts SET value = substr(value, 1, 20)'],
+  ['a part that is missing from a shared row', 'UPDATE parts SET value = substr(value, 1, 28)'],
   ['a changed term', "UPDATE terms SET value = replace(value, 'person', 'bot')"],
   ['a changed total', "UPDATE series SET value = replace(value, ',10,', ',11,')"],
-  ['a changed link', "UPDATE texts SET value = replace(value, 'alpha', 'gamma')"],
+  ['a changed link', 'UPDATE links SET value = zeroblob(length(value))'],
   ['a lost series', 'DELETE FROM series WHERE id = 2'],
-  ['lost links', 'DELETE FROM texts'],
+  ['lost links', 'DELETE FROM links'],
   ['another source', "UPDATE meta SET identity = 'another cluster'"],
   ['a lost second half', undefined],
 ])('discards and rebuilds a file with %s', async (_, sql) => {

@@ -61,6 +61,8 @@ export const updateIntervalMs = 600_000;
 /** The interval after an update that took longer than `shortUpdateMs`. It doubles after each shorter one. */
 const busyIntervalMs = 10_000;
 const shortUpdateMs = 500;
+/** An index with more series keeps that interval, because a report could not wait until the folds of minutes are copied. */
+const quietSeriesMax = 5000;
 export const diskCheckMs = 5000;
 const retryMs = { unavailable: 10_000, failed: 60_000 } as const;
 const readTimeoutMs = 10_000;
@@ -162,9 +164,10 @@ export class ClickIndex implements IndexReader {
   }
 
   #viewOf(updater: IndexUpdater, options: CallOptions): IndexView {
-    const { clock } = this.#tools;
+    const { clock, limits } = this.#tools;
     return {
       catalog: updater.catalog,
+      memoryBytes: limits.memoryBytes,
       linksBySeries: async (series, reading) => updater.linksBySeries(series, reading),
       pace: async () => {
         if (clock.monotonicMs() < this.#sliceEndMs) return;
@@ -235,7 +238,8 @@ export class ClickIndex implements IndexReader {
       cancel();
       this.#isBehind = false;
       const isShort = clock.monotonicMs() - startMs <= shortUpdateMs;
-      this.#intervalMs = isShort ? Math.min(updateIntervalMs, 2 * this.#intervalMs) : busyIntervalMs;
+      const isQuiet = isShort && catalog.store.lastSeriesId <= quietSeriesMax;
+      this.#intervalMs = isQuiet ? Math.min(updateIntervalMs, 2 * this.#intervalMs) : busyIntervalMs;
     }
   }
 

@@ -13,6 +13,7 @@ import { isIndexed } from './catalog.ts';
 import type { Catalog, IndexedSeries } from './catalog.ts';
 import { copySeries } from './copy-series.ts';
 import type { CopyTools, SeriesChange } from './copy-series.ts';
+import { encodeTotals } from './part-format.ts';
 import { PartWriter } from './part-writer.ts';
 
 /** Decoded segments take many times their size. */
@@ -63,18 +64,15 @@ function addEntries(
   entries: readonly StoredEntry[],
   hasLinkChanged: boolean,
 ): void {
-  const { targets } = indexed.copy;
   const written: Uint8Array[] = [];
-  const writer = new PartWriter(catalog, indexed, (_, part) => written.push(part));
+  const writer = new PartWriter(catalog, indexed.id, (_, part) => written.push(part));
   for (const entry of entries) {
     const { position } = entry;
     if (position <= indexed.head.position) continue;
     const day = Math.floor(headerOf(entry).quarter / quartersPerDay);
-    const { clicks, bots, previews } = kindCounts(withVisits(new Map(), [entry]));
+    const totals = encodeTotals(day, indexed.id, kindCounts(withVisits(new Map(), [entry])));
     writer.addRow(day, entry);
-    const parts = concatBytes(...written.splice(0));
-    catalog.store.addUnfolded({ seriesId: indexed.id, position, day, counts: [clicks, bots, previews], parts });
+    catalog.store.addUnfolded(indexed.id, position, concatBytes(totals, ...written.splice(0)));
   }
-  if (hasLinkChanged) indexed.linkUntilMs = 0;
-  if (hasLinkChanged || indexed.copy.targets !== targets) catalog.save(indexed);
+  if (hasLinkChanged) catalog.save({ ...indexed, linkUntilMs: 0 });
 }

@@ -136,7 +136,7 @@ async function writeParts(
 ): Promise<readonly CopiedRow[] | undefined> {
   const { copy } = indexed;
   const partCounts = new Map<number, number>();
-  const writer = new PartWriter(catalog, indexed, (day, part) => {
+  const writer = new PartWriter(catalog, indexed.id, (day, part) => {
     // The size limit may have dropped the day while its rows were read.
     if (day < catalog.store.firstDay) return;
     const number = partCounts.get(day) ?? 0;

@@ -22,6 +22,8 @@ export interface UpdaterTools extends FeedTools {
 /** The index does not change while a report has a view of it. */
 export interface IndexView extends Pick<FeedTools, 'catalog' | 'pace'> {
   readonly linksBySeries: IndexUpdater['linksBySeries'];
+  /** For counting by destination and rule. */
+  readonly memoryBytes: number;
 }
 
 const linksPerStep = 500;

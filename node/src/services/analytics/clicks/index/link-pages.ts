@@ -1,191 +1,186 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores the link of each series in the click index. A page has one line of JSON for each of some consecutive series, so
-// a report reads hundreds of links at once, and skips most of the others without parsing them. These pages are the only
-// place in the index that has codes, owners, tags and UTM values, and replacing one leaves no copy of it.
+// Stores the link of each series in the click index, in pages of consecutive series. These pages are the only place in the
+// index that has codes, owners, tags and UTM values, and replacing one leaves no copy of it.
+//
+// A page has the numbers of all links, their distinct shapes (link-shape.ts), and their codes. A report decides once for
+// each shape whether it is selected, and parses nothing for a link.
 import { defined } from '@shortlink/common/assert.ts';
-import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
-import type { Link } from '../../../../core/links/rows/link.ts';
+import { concatBytes, fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { seriesPerBlock } from '../../../../ports/click-store.ts';
 import type { ClickStore } from '../../../../ports/click-store.ts';
 import type { IndexedLink } from '../../../../ports/search-index.ts';
 import { linkOfSeries, linkSeries } from '../../../shared/link-series.ts';
 import { factsOf } from '../read/attribution.ts';
-import type { Destination, LinkFacts } from '../read/attribution.ts';
-import { JsonCursor } from './json-cursor.ts';
+import { encodeShape } from './link-shape.ts';
+import { numberOfId } from './part-target.ts';
 
-/** What selecting, ranking and summing a link needs. */
-export interface StoredLink extends LinkFacts, Pick<Link, 'code' | 'creatorId' | 'createdAtMs' | 'createRevision'> {
+export interface PageLink<Shape> {
+  /** The ID of its series. */
   readonly id: number;
-  readonly series: string;
-  readonly status: LinkStatus;
-  readonly isBlocked: boolean;
+  readonly shape: Shape;
+  readonly createdAtMs: number;
+  readonly createRevision: number;
+  readonly imported: number;
+  /** In the order of the shape's destinations. */
+  readonly destinationIds: readonly number[];
+  /** Takes the link's `id`. It keeps the whole page in memory. */
+  readonly codeOf: (id: number) => string;
+  /** For the report to count in. */
+  clicks: number;
 }
 
-/** A line has no link if that has not been read yet, or is no longer kept. It is empty if its series was erased. */
-type Line = readonly [code: string, seriesRevision: number, link: null] | LinkLine;
+/** Null if the series was erased. */
+type Name = readonly [code: string, seriesRevision: number] | null;
 
-type LinkLine = readonly [
-  code: string,
-  seriesRevision: number,
-  createdAtMs: number,
-  createRevision: number,
-  imported: number,
-  destinationIds: readonly string[],
-  traits: Traits,
-];
-
-/** The links of a campaign usually share these, so a report parses each distinct value only once. */
-type Traits = readonly [
-  creatorId: string,
-  status: LinkStatus,
-  flags: number,
-  tags: readonly string[],
-  ownDestination: number,
-  destinations: readonly (readonly [uses: number, source: string, medium: string, campaign: string])[],
-];
-
-interface SharedFacts extends Pick<StoredLink, 'creatorId' | 'status' | 'tags'> {
-  readonly flags: number;
-  readonly own: number;
-  readonly destinations: readonly Omit<Destination, 'id'>[];
+/** A series has no link if that has not been read yet, or is no longer kept. */
+interface Entry {
+  readonly name: Name;
+  readonly link?: { readonly shape: string; readonly numbers: readonly number[] | Float64Array } | undefined;
 }
 
-const linesPerPage = 256;
-const pagesPerBlock = seriesPerBlock / linesPerPage;
+interface Page {
+  readonly entries: Entry[];
+  hasChanged: boolean;
+}
+
+const linksPerPage = 256;
+const pagesPerBlock = seriesPerBlock / linksPerPage;
 const cachedPages = 8;
-/** Checked before each block, because every key can keep a page in memory. */
-const parsedTraitsMax = 256;
-const flagBits = { isBlocked: 1, isEdited: 2, lacksDestinations: 4 } as const;
+/** The numbers of each link follow the position of its shape, which is -1 if there is no link, and their count. */
+const headerNumbers = 2;
 
 export class LinkPages {
   readonly #store: ClickStore;
-  readonly #cache = new Map<number, { readonly lines: string[]; hasChanged: boolean }>();
+  readonly #cache = new Map<number, Page>();
 
   constructor(store: ClickStore) {
     this.#store = store;
   }
 
   seriesOf(id: number): string {
-    const line = new JsonCursor(defined(this.#pageOf(id).lines[(id - 1) % linesPerPage] || undefined, 'a line'));
-    return linkSeries({ code: line.string(), createRevision: line.number() });
+    const name = this.#pageOf(id).entries[(id - 1) % linksPerPage]?.name ?? undefined;
+    const [code, createRevision] = defined(name, 'the code of a series');
+    return linkSeries({ code, createRevision });
   }
 
   set(id: number, series: string, link: IndexedLink | undefined): void {
-    this.#setLine(id, lineOf(series, link));
+    const { code, createRevision } = defined(linkOfSeries(series), 'the link of a series');
+    this.#setEntry(id, { name: [code, createRevision], link: link && storedFormOf(link) });
   }
 
   erase(id: number): void {
-    this.#setLine(id, '');
+    this.#setEntry(id, { name: null });
   }
 
   flush(): void {
-    for (const [number, { lines, hasChanged }] of this.#cache)
-      if (hasChanged) this.#store.setText(number, lines.join('\n'));
+    for (const [number, { entries, hasChanged }] of this.#cache)
+      if (hasChanged) this.#store.setLinkPage(number, encodePage(entries));
     this.#cache.clear();
   }
 
-  /** Returns a function that reads the committed links of a block, except some that lack one of the values. */
-  reader(values: readonly string[]): (block: number) => StoredLink[] {
-    const texts = values.map((value) => JSON.stringify(value));
-    const hasAll = (text: string): boolean => texts.every((one) => text.includes(one));
-    const parsed = new Map<string, SharedFacts>();
-    return (block) => {
-      if (parsed.size > parsedTraitsMax) parsed.clear();
-      const links: StoredLink[] = [];
-      const end = Math.min(block * pagesPerBlock, this.#store.lastSeriesId / linesPerPage);
-      for (let number = (block - 1) * pagesPerBlock; number < end; number++) {
-        const page = defined(this.#store.text(number), 'a page of links');
-        if (!hasAll(page)) continue;
-        let id = number * linesPerPage;
-        for (const line of page.split('\n')) {
-          id++;
-          if (line !== '' && !line.endsWith('null]') && hasAll(line)) links.push(linkOf(id, line, parsed));
-        }
-      }
-      return links;
-    };
+  /** Returns the committed links of a block, except those for whose shape `select` returns undefined. */
+  read<Shape>(block: number, select: (shape: string) => Shape | undefined): PageLink<Shape>[] {
+    const links: PageLink<Shape>[] = [];
+    const end = Math.min(block * pagesPerBlock, this.#store.lastSeriesId / linksPerPage);
+    for (let number = (block - 1) * pagesPerBlock; number < end; number++)
+      readLinks(number, defined(this.#store.linkPage(number), 'a page of links'), select, links);
+    return links;
   }
 
-  #setLine(id: number, line: string): void {
+  #setEntry(id: number, entry: Entry): void {
     const page = this.#pageOf(id);
-    page.hasChanged ||= page.lines[(id - 1) % linesPerPage] !== line;
-    page.lines[(id - 1) % linesPerPage] = line;
+    const at = (id - 1) % linksPerPage;
+    page.hasChanged ||= !isSame(page.entries[at], entry);
+    page.entries[at] = entry;
   }
 
-  #pageOf(id: number): { readonly lines: string[]; hasChanged: boolean } {
-    const number = Math.floor((id - 1) / linesPerPage);
+  #pageOf(id: number): Page {
+    const number = Math.floor((id - 1) / linksPerPage);
     let page = this.#cache.get(number);
     if (page === undefined) {
       if (this.#cache.size === cachedPages) this.flush();
-      page = { lines: this.#store.text(number)?.split('\n') ?? [], hasChanged: false };
+      const bytes = this.#store.linkPage(number);
+      page = { entries: bytes === undefined ? [] : decodePage(bytes), hasChanged: false };
       this.#cache.set(number, page);
     }
     return page;
   }
 }
 
-/** Returns a link as a page would. */
-export function storedLinkOf(id: number, series: string, link: IndexedLink): StoredLink {
-  return linkOf(id, lineOf(series, link), new Map());
+function isSame(a: Entry | undefined, b: Entry): boolean {
+  const textOf = ({ name, link }: Entry): string => JSON.stringify([name, link?.shape, link?.numbers.join()]);
+  return a !== undefined && textOf(a) === textOf(b);
 }
 
-function lineOf(series: string, link: IndexedLink | undefined): string {
-  const { code, createRevision: seriesRevision } = defined(linkOfSeries(series), 'the link of a series');
-  if (link === undefined) return JSON.stringify([code, seriesRevision, null] satisfies Line);
-  const { tags, imported, isEdited, lacksDestinations, currentId, destinations } = factsOf(link);
-  const flags =
-    (link.block === undefined ? 0 : flagBits.isBlocked) |
-    (isEdited ? flagBits.isEdited : 0) |
-    (lacksDestinations ? flagBits.lacksDestinations : 0);
-  const traits: Traits = [
-    link.creatorId,
-    link.status,
-    flags,
-    tags,
-    destinations.findIndex(({ id }) => id === currentId),
-    destinations.map(({ uses, utm }) => [uses, utm.utmSource, utm.utmMedium, utm.utmCampaign]),
-  ];
-  const ids = destinations.map(({ id }) => id);
-  const line: Line = [code, seriesRevision, link.createdAtMs, link.createRevision, imported, ids, traits];
-  return JSON.stringify(line);
+function storedFormOf(link: IndexedLink): Entry['link'] {
+  const { imported, destinations } = factsOf(link);
+  const ids = destinations.map(({ id }) => numberOfId(id));
+  return { shape: encodeShape(link), numbers: [link.createdAtMs, link.createRevision, imported, ...ids] };
 }
 
-function linkOf(id: number, text: string, parsed: Map<string, SharedFacts>): StoredLink {
-  const line = new JsonCursor(text);
-  const code = line.string();
-  const series = linkSeries({ code, createRevision: line.number() });
-  const createdAtMs = line.number();
-  const createRevision = line.number();
-  const imported = line.number();
-  const ids = line.strings();
-  const { creatorId, status, flags, tags, own, destinations } = sharedFactsOf(line.last(), parsed);
+function encodePage(entries: readonly Entry[]): Uint8Array {
+  const shapes = new Map<string, number>();
+  const numbers: number[] = [];
+  for (const { link } of entries) {
+    if (link !== undefined && !shapes.has(link.shape)) shapes.set(link.shape, shapes.size);
+    const own = link?.numbers ?? [];
+    numbers.push((link && shapes.get(link.shape)) ?? -1, own.length, ...own);
+  }
+  const shapeLines = utf8([...shapes.keys()].join('\n'));
+  const floats = new Float64Array([numbers.length, shapeLines.length, ...numbers]);
+  return concatBytes(new Uint8Array(floats.buffer), shapeLines, utf8(JSON.stringify(entries.map(({ name }) => name))));
+}
+
+/** The page begins with the number of its numbers, and the size of its shapes. */
+function sectionsOf(page: Uint8Array) {
+  const [count = 0, shapeBytes = 0] = new Float64Array(page.buffer, page.byteOffset, 2);
+  const numbers = new Float64Array(page.buffer, page.byteOffset, 2 + count).subarray(2);
+  const texts = page.subarray(8 * (2 + count));
   return {
-    id,
-    series,
-    code,
-    creatorId,
-    status,
-    createdAtMs,
-    createRevision,
-    imported,
-    tags,
-    isBlocked: (flags & flagBits.isBlocked) !== 0,
-    isEdited: (flags & flagBits.isEdited) !== 0,
-    lacksDestinations: (flags & flagBits.lacksDestinations) !== 0,
-    currentId: defined(ids[own], 'the URL of a link'),
-    destinations: destinations.map(({ uses, utm }, i) => ({ id: defined(ids[i], 'a destination'), uses, utm })),
+    numbers,
+    shapes: shapeBytes === 0 ? [] : fromUtf8(texts.subarray(0, shapeBytes)).split('\n'),
+    readNames: () => JSON.parse(fromUtf8(texts.subarray(shapeBytes))) as readonly Name[],
   };
 }
 
-function sharedFactsOf(traits: string, parsed: Map<string, SharedFacts>): SharedFacts {
-  const known = parsed.get(traits);
-  if (known !== undefined) return known;
-  const [creatorId, status, flags, tags, own, stored] = JSON.parse(traits) as Traits;
-  const destinations = stored.map(([uses, utmSource, utmMedium, utmCampaign]) => ({
-    uses,
-    utm: { utmSource, utmMedium, utmCampaign },
-  }));
-  const facts = { creatorId, status, flags, tags, own, destinations };
-  parsed.set(traits, facts);
-  return facts;
+function decodePage(page: Uint8Array): Entry[] {
+  const { numbers, shapes, readNames } = sectionsOf(page);
+  let end = 0;
+  return readNames().map((name) => {
+    const shape = shapes[numberAt(numbers, end)];
+    const start = end + headerNumbers;
+    end = start + numberAt(numbers, end + 1);
+    return { name, link: shape === undefined ? undefined : { shape, numbers: numbers.subarray(start, end) } };
+  });
+}
+
+function readLinks<Shape>(
+  pageNumber: number,
+  page: Uint8Array,
+  select: (shape: string) => Shape | undefined,
+  links: PageLink<Shape>[],
+): void {
+  const { numbers, shapes: shapeTexts, readNames } = sectionsOf(page);
+  const shapes = shapeTexts.map(select);
+  let names: readonly Name[] | undefined;
+  const codeOf = (id: number): string => {
+    names ??= readNames();
+    return defined(names[(id - 1) % linksPerPage]?.[0], 'the code of a series');
+  };
+  for (let id = pageNumber * linksPerPage + 1, end = 0; end < numbers.length; id++) {
+    const shape = shapes[numberAt(numbers, end)];
+    const start = end + headerNumbers;
+    end = start + numberAt(numbers, end + 1);
+    if (shape === undefined) continue;
+    const createdAtMs = numberAt(numbers, start);
+    const createRevision = numberAt(numbers, start + 1);
+    const imported = numberAt(numbers, start + 2);
+    const destinationIds = [numberAt(numbers, start + 3) | 0];
+    for (let at = start + 4; at < end; at++) destinationIds.push(numberAt(numbers, at) | 0);
+    links.push({ id, shape, createdAtMs, createRevision, imported, destinationIds, codeOf, clicks: 0 });
+  }
+}
+
+function numberAt(numbers: Float64Array, position: number): number {
+  return numbers[position] ?? 0;
 }

@@ -1,139 +1,199 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decodes parts of the click index. `PeriodSums` filters and counts their cells, as it does those of rows.
-import { defined } from '@shortlink/common/assert.ts';
+// Adds up the parts of some series, one block at a time. `PeriodSums` filters and counts their cells, as it does those of
+// rows. Referrers and rules can be as numerous as visits, so they are counted by number, and only the top ones are named.
 import { seriesPerBlock } from '../../../../ports/click-store.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
-import { quartersPerDay } from '../../click-storage/combinations.ts';
+import type { Days } from '../../click-storage/click-series.ts';
+import { omitted, quartersPerDay, ruleName } from '../../click-storage/combinations.ts';
 import type { CellTerms, PeriodSums } from '../query/period-sums.ts';
-import type { Share } from '../read/shares.ts';
-import type { Catalog, SeriesTotals } from './catalog.ts';
-import { cellBits, PartCursor, partKinds, wordValues } from './part-format.ts';
+import { namesMax } from '../query/period-sums.ts';
+import { summedDays } from '../query/sum-query.ts';
+import type { Sums } from '../query/sum-query.ts';
+import { assumedTarget } from '../read/attribution.ts';
+import { matches } from '../read/click-filter.ts';
+import { IdCounts } from './id-counts.ts';
+import type { IndexView } from './index-updater.ts';
+import { cellBits, hasRuleWords, largeCount, longAt, PartCursor, partKinds } from './part-format.ts';
+import { partTarget } from './part-target.ts';
+import type { PartTarget } from './part-target.ts';
+import { ReferrerCounts } from './referrer-counts.ts';
 
 const { country: countryBits, quarter: quarterBits, count: countBits } = cellBits;
+const dailyTarget = partTarget(assumedTarget(omitted), '');
 
-export interface SelectedSeries extends SeriesTotals {
-  readonly series: string;
+export type AllTime = Record<'clicks' | 'bots' | 'previews', number>;
+
+/** Receives the figures of each series. A target is valid only during the call. */
+export interface SeriesCounters<Series> {
+  termOf(series: Series, target: PartTarget): CellTerms['target'];
+  /** Receives the matching clicks in the period, in addition to the term. */
+  addClicks?(series: Series, target: PartTarget, clicks: number): void;
+  allTimeOf(series: Series): AllTime;
 }
 
-/** Adds the parts of one block at a time. Its arrays of series are indexed by `slotOf`. */
-export class PartAdder {
-  readonly #catalog: Catalog;
-  readonly #sums: PeriodSums;
-  readonly #selected: (SelectedSeries | undefined)[] = Array.from({ length: seriesPerBlock });
-  readonly #firstTargets: (CellTerms['target'] | undefined)[] = Array.from({ length: seriesPerBlock });
+export interface AdderTools<Series> {
+  readonly query: Sums;
+  readonly sums: PeriodSums;
+  readonly rules: IdCounts;
+  readonly counters: SeriesCounters<Series>;
+}
+
+/** Each of a report's two tables may take half of the memory. */
+export function newIdCounts({ memoryBytes }: IndexView, topMax = namesMax): IdCounts {
+  return new IdCounts(topMax, memoryBytes / 2);
+}
+
+export class PartAdder<Series extends { readonly id: number }> {
+  readonly #view: IndexView;
+  readonly #tools: AdderTools<Series>;
+  readonly #days: Days;
+  readonly #referrers: ReferrerCounts;
+  /** By the series' position in its block. */
+  readonly #selected: (Series | undefined)[] = Array.from({ length: seriesPerBlock });
   /** By position in the catalog. The filters are evaluated for a term when a cell first uses it. */
   readonly #profiles: (CellTerms['profile'] | undefined)[];
   readonly #countries: (CellTerms['country'] | undefined)[];
-  readonly #referrers: (CellTerms['referrer'] | undefined)[];
-  readonly #pooledClicks = new Float64Array(seriesPerBlock);
-  #pool: CellTerms['target'] | undefined;
+  readonly #target: PartTarget = { ...dailyTarget };
+  #totalsRead = 0;
 
-  constructor(catalog: Catalog, sums: PeriodSums) {
-    this.#catalog = catalog;
-    this.#sums = sums;
-    this.#profiles = Array.from({ length: catalog.profiles.terms.length });
-    this.#countries = Array.from({ length: catalog.countries.terms.length });
-    this.#referrers = Array.from({ length: catalog.referrers.terms.length });
+  constructor(view: IndexView, tools: AdderTools<Series>) {
+    this.#view = view;
+    this.#tools = tools;
+    this.#days = summedDays(tools.query);
+    this.#referrers = new ReferrerCounts(view, tools.sums);
+    this.#profiles = Array.from({ length: view.catalog.profiles.count });
+    this.#countries = Array.from({ length: view.catalog.countries.count });
   }
 
-  /**
-   * Starts a block. With `isPooled`, the first targets of its series share one term, which is much faster than an object
-   * for each. Targets then cannot be filtered, and only `targetsOf` has the figures of a series.
-   */
-  select(selected: readonly SelectedSeries[], isPooled: boolean): void {
+  async start(): Promise<void> {
+    await this.#referrers.applyFilter();
+  }
+
+  /** The series must be distinct, and in this block. @throws Error if the index is damaged */
+  async addBlock(block: number, selected: readonly Series[]): Promise<void> {
+    const { catalog, pace } = this.#view;
+    const ids = { first: Infinity, last: 0 };
     this.#selected.fill(undefined);
-    this.#firstTargets.fill(undefined);
-    this.#pooledClicks.fill(0);
-    this.#pool = isPooled ? this.#sums.target('', '') : undefined;
-    for (const one of selected) this.#selected[slotOf(one.id)] = one;
+    for (const one of selected) {
+      this.#selected[one.id % seriesPerBlock] = one;
+      ids.first = Math.min(ids.first, one.id);
+      ids.last = Math.max(ids.last, one.id);
+    }
+    this.#totalsRead = 0;
+    this.#add(0, catalog.store.totals(ids));
+    if (this.#totalsRead !== selected.length) throw new Error('a series of the index is missing');
+    for (const pages of [catalog.store.parts(block, this.#days), catalog.store.unfoldedParts(ids)])
+      for (const [day, page] of pages) {
+        this.#add(day, page);
+        await pace();
+      }
   }
 
-  selected(seriesId: number): SelectedSeries | undefined {
-    return this.#selected[slotOf(seriesId)];
+  /** Completes the sums. The last pass of the rules must have ended. */
+  async finish(): Promise<void> {
+    const { query, sums, rules } = this.#tools;
+    const { catalog } = this.#view;
+    await this.#referrers.finish(query.maxNames ?? namesMax);
+    for (const { id, clicks, seriesId } of rules.top())
+      sums.listRule({ name: ruleName(id), clicks, series: catalog.seriesOf(seriesId) });
   }
 
-  /** Returns the clicks of a series by target. A target can be listed twice. */
-  targetsOf({ id, series, targets }: SelectedSeries): readonly Share[] {
-    const own = this.#sums.targetsOf(series);
-    const clicks = this.#pooledClicks[slotOf(id)] ?? 0;
-    return clicks === 0 ? own : [{ name: termAt(targets, 0), clicks }, ...own];
-  }
-
-  /** @throws DecodeError */
-  add(day: number, page: Uint8Array): void {
+  #add(day: number, page: Uint8Array): void {
+    const { sums, counters } = this.#tools;
     const part = new PartCursor(day, page);
     while (part.next()) {
-      const indexed = this.selected(part.seriesId);
-      if (indexed === undefined) continue;
-      if (part.kind === partKinds.cells) this.#addCells(part, indexed);
-      else {
-        const value = page.subarray(4 * (part.start + 1)).subarray(0, part.words[part.start]);
-        this.#sums.add({ series: indexed.series, blocks: [], dailySums: [{ startMs: day * dayMs, value }] });
+      const { kind, words, start } = part;
+      const series = this.#selected[part.seriesId % seriesPerBlock];
+      if (series === undefined) continue;
+      if (kind === partKinds.totals) {
+        const allTime = counters.allTimeOf(series);
+        allTime.clicks += longAt(words, start + 1);
+        allTime.bots += longAt(words, start + 3);
+        allTime.previews += longAt(words, start + 5);
+        this.#totalsRead++;
+      } else if (kind === partKinds.dailySums) {
+        const value = page.subarray(4 * (start + 1)).subarray(0, words[start]);
+        const term = counters.termOf(series, dailyTarget);
+        const before = term.clicks;
+        sums.addDailySums({ startMs: day * dayMs, value }, term);
+        this.#addClicks(series, dailyTarget, term.clicks - before);
+      } else if (part.day >= this.#days.first) {
+        for (let at = start; at < part.end;) at = this.#addRun(part, series, this.#readTarget(words, at));
       }
     }
   }
 
-  /** A report runs this loop millions of times. Rare cases are in other methods, so that V8 inlines `addCell`. */
-  #addCells({ day, words, seriesId, start, end }: PartCursor, indexed: SelectedSeries): void {
-    const sums = this.#sums;
+  /** Returns the position after the target. */
+  #readTarget(words: Int32Array, at: number): number {
+    const target = this.#target;
+    const first = wordAt(words, at);
+    const isLong = (first & hasRuleWords) !== 0;
+    target.form = first >>> (countBits + 1);
+    target.id = wordAt(words, at + 1);
+    target.linkUrlId = isLong ? wordAt(words, at + 2) : 0;
+    target.ruleId = isLong ? wordAt(words, at + 3) : 0;
+    return at + (isLong ? 4 : 2);
+  }
+
+  /** Adds the cells up to the next target, and returns its position. A report runs this loop millions of times. */
+  #addRun({ day, words, end }: PartCursor, series: Series, start: number): number {
+    const { sums, counters } = this.#tools;
+    const referrers = this.#referrers;
     const midnight = day * quartersPerDay;
-    const pool = this.#pool;
-    const pooledBefore = pool?.clicks ?? 0;
-    let targetNumber = 0;
-    let target = this.#firstTargets[slotOf(seriesId)];
-    for (let at = start; at < end; at += 2) {
+    const hasRule = this.#matchesRule(this.#target.ruleId);
+    let target: CellTerms['target'] | undefined;
+    let clicks = 0;
+    let at = start;
+    while (at < end) {
       const first = wordAt(words, at);
       const second = wordAt(words, at + 1);
-      let count = lowBits(second, countBits);
-      if (count === 0) {
-        targetNumber = wordAt(words, at + 2);
-        target = undefined;
-        count = wordAt(words, at + 3) * wordValues + (wordAt(words, at + 4) >>> 0);
-        at += 3;
+      let count = lowBits(first, countBits);
+      if (count === 0) break;
+      at += 2;
+      if (count === largeCount) {
+        count = longAt(words, at);
+        at += 2;
       }
-      const quarter = midnight + lowBits(second >>> countBits, quarterBits);
+      const quarter = midnight + lowBits(first >>> countBits, quarterBits);
       if (!sums.covers(quarter)) continue;
-      const profile = second >>> (quarterBits + countBits);
-      const country = lowBits(first, countryBits);
-      const referrer = first >>> countryBits;
-      const visitor = this.#profiles[profile] ?? this.#newProfile(profile);
-      // The name of a rule is found through the series of its target.
-      const pooled = targetNumber === 0 && visitor.rule.length === 0 ? pool : undefined;
-      sums.addCell(quarter, count, {
-        profile: visitor,
+      target ??= counters.termOf(series, this.#target);
+      if (!hasRule) continue;
+      const profile = first >>> (quarterBits + countBits);
+      const country = lowBits(second, countryBits);
+      const referrer = second >>> countryBits;
+      const isClick = sums.addCell(quarter, count, {
+        profile: this.#profiles[profile] ?? this.#newProfile(profile),
         country: this.#countries[country] ?? this.#newCountry(country),
-        referrer: this.#referrers[referrer] ?? this.#newReferrer(referrer),
-        target: pooled ?? (target ??= this.#target(indexed, targetNumber)),
+        referrer: referrers.term(referrer),
+        target,
       });
+      if (!isClick) continue;
+      referrers.add(referrer, count);
+      clicks += count;
     }
-    if (pool !== undefined) this.#addPooled(slotOf(seriesId), pool.clicks - pooledBefore);
+    this.#addClicks(series, this.#target, clicks);
+    return at;
   }
 
-  #addPooled(slot: number, clicks: number): void {
-    this.#pooledClicks[slot] = (this.#pooledClicks[slot] ?? 0) + clicks;
+  /** The profile decides on a visit without a known rule. */
+  #matchesRule(ruleId: number): boolean {
+    const { matcher } = this.#tools.sums;
+    return ruleId === 0 || !matcher.has('rule') || matcher.rule(ruleName(ruleId)) === matches.yes;
+  }
+
+  #addClicks(series: Series, target: PartTarget, clicks: number): void {
+    if (clicks === 0) return;
+    if (target.ruleId !== 0) this.#tools.rules.add(target.ruleId, clicks, series.id);
+    this.#tools.counters.addClicks?.(series, target, clicks);
   }
 
   #newProfile(number: number): CellTerms['profile'] {
-    return (this.#profiles[number] = this.#sums.profile(termAt(this.#catalog.profiles.terms, number)));
+    return (this.#profiles[number] = this.#tools.sums.profile(this.#view.catalog.profiles.at(number)));
   }
 
   #newCountry(number: number): CellTerms['country'] {
-    return (this.#countries[number] = this.#sums.country(termAt(this.#catalog.countries.terms, number)));
+    return (this.#countries[number] = this.#tools.sums.country(this.#view.catalog.countries.at(number)));
   }
-
-  #newReferrer(number: number): CellTerms['referrer'] {
-    return (this.#referrers[number] = this.#sums.referrer(termAt(this.#catalog.referrers.terms, number)));
-  }
-
-  #target({ id, series, targets }: SelectedSeries, number: number): CellTerms['target'] {
-    const name = termAt(targets, number);
-    if (number > 0) return this.#sums.target(series, name);
-    return (this.#firstTargets[slotOf(id)] ??= this.#sums.target(series, name));
-  }
-}
-
-function slotOf(seriesId: number): number {
-  return seriesId % seriesPerBlock;
 }
 
 function wordAt(words: Int32Array, position: number): number {
@@ -142,8 +202,4 @@ function wordAt(words: Int32Array, position: number): number {
 
 function lowBits(word: number, bits: number): number {
   return word & ((1 << bits) - 1);
-}
-
-function termAt(terms: readonly string[], position: number): string {
-  return defined(terms[position], 'a term of a cell');
 }

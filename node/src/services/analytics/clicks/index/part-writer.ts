@@ -6,23 +6,24 @@
 // Both consist of cells. A cell counts the visits in one quarter of an hour that have the same profile (such as browser
 // and device), country and referrer. A row names these terms in its own dictionary, whereas a part uses the numbers of
 // the index's catalog, which all series share. Each cell also has a target: the destination that its visits were sent
-// to. A row stores it with the country, as a route.
+// to. A row stores it with the country, as a route. A part states the target and the rule before the cells that have them.
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { scanCells } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { CellBlock } from '../../../../core/links/clicks/rows/click-cells.ts';
 import { dayMs } from '../../click-storage/click-series.ts';
-import { profileOf, quartersPerDay, routeOf } from '../../click-storage/combinations.ts';
+import { profileOf, profileTerm, quartersPerDay, routeOf } from '../../click-storage/combinations.ts';
 import type { DailySums } from '../daily/daily-buckets.ts';
 import { assumedTarget, recordedTarget } from '../read/attribution.ts';
-import type { Catalog, IndexedSeries } from './catalog.ts';
-import { cellBits, encodePart, partKinds, wordValues } from './part-format.ts';
+import { anyRule } from '../read/click-filter.ts';
+import type { Catalog } from './catalog.ts';
+import { cellBits, directReferrer, encodePart, hasRuleWords, largeCount, longWords, partKinds } from './part-format.ts';
+import { partTarget } from './part-target.ts';
+import type { PartTarget } from './part-target.ts';
 
 /** A part ends once it has this many words, so that several parts fit in a page of the file. */
 const partWords = 480;
 const { country: countryBits, quarter: quarterBits, count: countBits } = cellBits;
-const termsMax = 2 ** (32 - countryBits);
 const countryMask = 2 ** countryBits - 1;
-const countMask = 2 ** countBits - 1;
 
 /** A cell whose terms are numbers of the catalog. */
 interface NumberedCell {
@@ -30,37 +31,34 @@ interface NumberedCell {
   readonly country: number;
   readonly referrer: number;
   readonly quarterOfDay: number;
-  readonly target: number;
   readonly count: number;
 }
 
-/**
- * Appends a cell to the body of a part. A cell normally takes two words. If its count is large, or its target differs
- * from that of the previous cell, its count field is zero, and three more words hold the target and the count.
- */
-function appendCell(body: number[], cell: NumberedCell, previousTarget: number): void {
-  const { profile, country, referrer, quarterOfDay, target, count } = cell;
-  assert(country <= countryMask && Math.max(profile, referrer) < termsMax, 'the terms of a cell fit its words');
-  const sourceWord = (referrer << countryBits) | country;
+function appendCell(body: number[], { profile, country, referrer, quarterOfDay, count }: NumberedCell): void {
+  assert(country <= countryMask && Math.max(profile, referrer) <= directReferrer, 'the terms of a cell fit its words');
   const profileWord = ((profile << quarterBits) | quarterOfDay) << countBits;
-  const fitsTwoWords = count > 0 && count <= countMask && target === previousTarget;
-  if (fitsTwoWords) body.push(sourceWord, profileWord | count);
-  else body.push(sourceWord, profileWord, target, Math.floor(count / wordValues), count % wordValues);
+  const isSmall = count > 0 && count < largeCount;
+  body.push(profileWord | (isSmall ? count : largeCount), (referrer << countryBits) | country);
+  if (!isSmall) body.push(...longWords(count));
 }
 
-/** Converts the visits of one series to parts. The caller must save the series, which may have gained targets. */
+/** Unlike a cell, a target has a count of zero. */
+function appendTarget(body: number[], { form, id, linkUrlId, ruleId }: PartTarget): void {
+  const formWord = form << (countBits + 1);
+  if (linkUrlId === 0 && ruleId === 0) body.push(formWord, id);
+  else body.push(formWord | hasRuleWords, id, linkUrlId, ruleId);
+}
+
+/** Converts the visits of one series to parts. */
 export class PartWriter {
   readonly #catalog: Catalog;
-  readonly #indexed: IndexedSeries;
+  readonly #seriesId: number;
   readonly #onPart: (day: number, part: Uint8Array) => void;
-  readonly #rulesByProfile = new Map<number, string>();
-  readonly #numbersByTarget: Map<string, number>;
 
-  constructor(catalog: Catalog, indexed: IndexedSeries, onPart: (day: number, part: Uint8Array) => void) {
+  constructor(catalog: Catalog, seriesId: number, onPart: (day: number, part: Uint8Array) => void) {
     this.#onPart = onPart;
     this.#catalog = catalog;
-    this.#indexed = indexed;
-    this.#numbersByTarget = new Map(indexed.copy.targets.map((target, i) => [target, i]));
+    this.#seriesId = seriesId;
   }
 
   /** Copies a day that was counted before cells existed. Its bytes are stored unchanged, after their length. */
@@ -76,46 +74,40 @@ export class PartWriter {
     // The entries of a segment share its dictionary, so most of its terms may be unused.
     const [profiles, routes, referrers] = row.dictionary;
     const body: number[] = [];
-    let previousTarget = 0;
+    const numbered = new Map<number, { readonly profile: number; readonly rule: string }>();
+    let previous: { readonly destination: string; readonly rule: string } | undefined;
     let visits = 0;
     scanCells(row, (cell) => {
-      if (body.length >= partWords) {
-        this.#write(day, partKinds.cells, body.splice(0));
-        previousTarget = 0;
-      }
+      if (body.length >= partWords) this.#write(day, partKinds.cells, body.splice(0));
       const { count } = cell;
-      const profile = catalog.profiles.numberOf(defined(profiles[cell.profile], 'the profile of a cell'));
-      const route = routeOf(defined(routes[cell.country], 'the country of a cell'));
-      const referrer = catalog.referrers.numberOf(defined(referrers[cell.referrer], 'the referrer of a cell'));
-      const country = catalog.countries.numberOf(route.country);
-      const target = this.#targetNumber(profile, route.destination);
+      const terms = numbered.get(cell.profile) ?? this.#profileOf(defined(profiles[cell.profile], 'a profile'));
+      numbered.set(cell.profile, terms);
+      const { profile, rule } = terms;
+      const { country, destination } = routeOf(defined(routes[cell.country], 'the country of a cell'));
+      if (body.length === 0 || previous?.destination !== destination || previous.rule !== rule) {
+        // A visit that recorded no destination is attributed to its redirect rule, or else to the link's current URL.
+        appendTarget(body, partTarget(recordedTarget(destination, rule) || assumedTarget(rule), rule));
+        previous = { destination, rule };
+      }
+      const host = defined(referrers[cell.referrer], 'the referrer of a cell');
+      const referrer = host === '' ? directReferrer : catalog.referrers.numberOf(host);
       const quarterOfDay = cell.quarter - day * quartersPerDay;
-      appendCell(body, { profile, country, referrer, quarterOfDay, target, count }, previousTarget);
-      previousTarget = target;
+      appendCell(body, { profile, country: catalog.countries.numberOf(country), referrer, quarterOfDay, count });
       visits += count;
     });
     this.#write(day, partKinds.cells, body);
     return visits;
   }
 
-  /** Returns the position of a cell's target among the targets of the series, and adds the target if it is new. */
-  #targetNumber(profile: number, destination: string): number {
-    let rule = this.#rulesByProfile.get(profile);
-    if (rule === undefined) {
-      rule = profileOf(defined(this.#catalog.profiles.terms[profile], 'a profile')).rule;
-      this.#rulesByProfile.set(profile, rule);
-    }
-    // A visit that recorded no destination is attributed to its redirect rule, or else to the link's current URL.
-    const target = recordedTarget(destination, rule) || assumedTarget(rule);
-    const known = this.#numbersByTarget.get(target);
-    if (known !== undefined) return known;
-    const { copy } = this.#indexed;
-    this.#numbersByTarget.set(target, copy.targets.length);
-    copy.targets = copy.targets.concat(target);
-    return copy.targets.length - 1;
+  /** Each link can have rules of its own, so the profiles of the catalog only say that there was one. */
+  #profileOf(term: string): { readonly profile: number; readonly rule: string } {
+    const fields = profileOf(term);
+    const { rule } = fields;
+    const shared = rule.startsWith(anyRule) ? profileTerm({ ...fields, rule: anyRule }) : term;
+    return { profile: this.#catalog.profiles.numberOf(shared), rule };
   }
 
   #write(day: number, kind: number, body: readonly number[]): void {
-    this.#onPart(day, encodePart(day, this.#indexed.id, kind, body));
+    this.#onPart(day, encodePart(day, this.#seriesId, kind, body));
   }
 }

@@ -1,101 +1,93 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the most clicked links and destinations of a selection whose links arrive in blocks. It keeps only a few numbers
-// for each destination, because a selection can have millions.
-import { hexId, omitted } from '../../click-storage/combinations.ts';
-import { namesMax } from '../query/period-sums.ts';
-import { destinationUses, idOfTarget } from '../read/attribution.ts';
-import { ranked, withRemainder } from '../read/shares.ts';
-import type { Share } from '../read/shares.ts';
-import type { StoredLink } from './link-pages.ts';
+// Finds the links that the report of a selection names. The index has no URLs or titles, so these links are then read
+// from their shards.
+import { defined } from '@shortlink/common/assert.ts';
+import type { ReadOptions } from '../../../../ports/shards.ts';
+import type { RankedLink } from '../query/link-totals.ts';
+import { destinationUses, factsOf } from '../read/attribution.ts';
+import type { CountedId } from './id-counts.ts';
+import type { IndexView } from './index-updater.ts';
+import { decodeShape, encodeShape } from './link-shape.ts';
+import type { LinkShape } from './link-shape.ts';
+import { numberOfId } from './part-target.ts';
+import type { CountedLink } from './shape-counters.ts';
 
-interface ClickedLink {
-  readonly link: StoredLink;
-  readonly targets: readonly Share[];
-  readonly clicks: number;
+export interface Rankings {
+  readonly links: readonly CountedLink[];
+  readonly destinations: readonly CountedId[];
+  readonly rules: readonly CountedId[];
 }
 
-export interface NamedLink {
-  /** The ID of the link's series. */
-  readonly id: number;
-  /** 0 unless the link is among the top. */
-  readonly clicks: number;
+interface Selection {
+  readonly isSelected: (shape: LinkShape) => boolean;
+  /** Reads the selected links again. */
+  readonly blocks: Iterable<readonly CountedLink[]>;
 }
 
-const zero = 0x30;
-const letterA = 0x61;
-const namingUses = destinationUses.former | destinationUses.current | destinationUses.rule;
-
-export class Ranking {
-  readonly #clicksByDestination = new Map<number, number>();
-  /** For each block, the ID of a series, of a destination and its uses, for every destination of every link. */
-  readonly #uses: Int32Array[] = [];
-  #top: readonly ClickedLink[] = [];
-
-  add(links: readonly ClickedLink[]): void {
-    const sums = this.#clicksByDestination;
-    for (const { link, targets } of links)
-      for (const { name, clicks } of targets) {
-        const destination = idOfTarget(name, '') || link.currentId;
-        if (clicks === 0 || destination === omitted) continue;
-        const id = numberOf(destination);
-        sums.set(id, (sums.get(id) ?? 0) + clicks);
-      }
-    this.#uses.push(usesOf(links));
-    const last = this.#top[namesMax - 1];
-    const candidates = links.filter((one) => one.clicks > 0 && (last === undefined || byRank(one, last) < 0));
-    this.#top = [...this.#top, ...candidates].sort(byRank).slice(0, namesMax);
-  }
-
-  /** Lists the top destinations, and the rest of `total` as `omitted`. */
-  destinations(total: number): readonly Share[] {
-    let top: Share[] = [];
-    let last: Share | undefined;
-    for (const [id, clicks] of this.#clicksByDestination) {
-      if (last !== undefined && (clicks < last.clicks || (clicks === last.clicks && hexId(id) > last.name))) continue;
-      if (top.push({ name: hexId(id), clicks }) < 2 * namesMax) continue;
-      top = ranked(top).slice(0, namesMax);
-      last = top.at(-1);
-    }
-    return withRemainder(ranked(top).slice(0, namesMax), omitted, total);
-  }
-
-  /** Returns the top links, and for each listed URL, one link that has it as a rule, as a destination or as a former one. */
-  links(listed: readonly Share[]): readonly NamedLink[] {
-    const ids = listed.flatMap(({ name }) => /^(?:rule-)?([\da-f]{8})$/.exec(name)?.[1] ?? []);
-    const missingUses = new Map(ids.map((id) => [numberOf(id), namingUses]));
-    const named = new Map(this.#top.map(({ link, clicks }) => [link.id, clicks]));
-    for (const entries of [usesOf(this.#top), ...this.#uses])
-      for (let at = 0; at < entries.length; at += 3) {
-        const destination = entries[at + 1] ?? 0;
-        const missing = missingUses.get(destination);
-        if (missing === undefined) continue;
-        const [id = 0, , uses = 0] = entries.subarray(at, at + 3);
-        if ((missing & uses) !== 0 && !named.has(id)) named.set(id, 0);
-        missingUses.set(destination, missing & ~uses);
-      }
-    return Array.from(named, ([id, clicks]) => ({ id, clicks }));
-  }
-}
-
-function usesOf(links: readonly ClickedLink[]): Int32Array {
-  const entries: number[] = [];
-  for (const { link } of links) for (const { id, uses } of link.destinations) entries.push(link.id, numberOf(id), uses);
-  return new Int32Array(entries);
-}
-
-/** V8 stores a signed 32-bit integer without allocating an object. `parseInt` takes several times as long. */
-function numberOf(destinationId: string): number {
-  let number = 0;
-  for (let at = 0; at < destinationId.length; at++) {
-    const digit = destinationId.charCodeAt(at);
-    number = (number << 4) | (digit < letterA ? digit - zero : digit - letterA + 10);
-  }
-  return number;
-}
+const { former, current, rule } = destinationUses;
 
 /** Links with equal clicks are in the order of a search: newest first. */
-function byRank({ link: a, clicks: ofA }: ClickedLink, { link: b, clicks: ofB }: ClickedLink): number {
+export function byRank(a: CountedLink, b: CountedLink): number {
   return (
-    ofB - ofA || b.createdAtMs - a.createdAtMs || b.createRevision - a.createRevision || (a.code < b.code ? 1 : -1)
+    b.clicks - a.clicks ||
+    b.createdAtMs - a.createdAtMs ||
+    b.createRevision - a.createRevision ||
+    (a.codeOf(a.id) < b.codeOf(b.id) ? 1 : -1)
   );
+}
+
+/**
+ * Returns the top links, and for each listed URL, one link that has it as a rule, as a destination or as a former one.
+ * A link that had clicks for the URL usually still has it. Only otherwise are all selected links searched.
+ */
+export async function namedLinks(
+  view: IndexView,
+  { links, destinations, rules }: Rankings,
+  { isSelected, blocks }: Selection,
+  options: ReadOptions,
+): Promise<RankedLink[]> {
+  const missingUses = new Map([
+    ...destinations.map(({ id }) => [id | 0, former | current] as const),
+    ...rules.map(({ id }) => [id | 0, former | current | rule] as const),
+  ]);
+  /** Returns whether these uses of a URL were missing. */
+  const supplies = (id: number, uses: number): boolean => {
+    const missing = missingUses.get(id) ?? 0;
+    if ((missing & uses) === 0) return false;
+    const rest = missing & ~(uses | former);
+    if (rest === 0) missingUses.delete(id);
+    else missingUses.set(id, rest);
+    return true;
+  };
+  const clicksBySeries = new Map(links.map(({ id, clicks }) => [id, clicks]));
+  for (const { seriesId } of [...destinations, ...rules])
+    if (!clicksBySeries.has(seriesId)) clicksBySeries.set(seriesId, 0);
+  const named = await readLinks(view, clicksBySeries, isSelected, options);
+  for (const { link } of named) for (const { id, uses } of factsOf(link).destinations) supplies(numberOfId(id), uses);
+  const others = new Map<number, number>();
+  for (const block of missingUses.size === 0 ? [] : blocks) {
+    for (const { id, shape, destinationIds } of block)
+      for (const [at, { uses }] of shape.link.destinations.entries())
+        if (supplies(defined(destinationIds[at], 'a destination'), uses) && !clicksBySeries.has(id)) others.set(id, 0);
+    await view.pace();
+  }
+  return [...named, ...(await readLinks(view, others, isSelected, options))];
+}
+
+/** A link may have changed since the index was updated, so it must pass the test again. */
+async function readLinks(
+  { catalog, linksBySeries }: IndexView,
+  clicksBySeries: ReadonlyMap<number, number>,
+  isSelected: Selection['isSelected'],
+  options: ReadOptions,
+): Promise<RankedLink[]> {
+  const wanted = Array.from(clicksBySeries, ([id, clicks]) => ({ clicks, series: catalog.seriesOf(id) }));
+  const links = await linksBySeries(
+    wanted.map(({ series }) => series),
+    options,
+  );
+  return wanted.flatMap(({ clicks, series }) => {
+    const link = links.get(series);
+    return link !== undefined && isSelected(decodeShape(encodeShape(link))) ? [{ link, clicks }] : [];
+  });
 }

@@ -9,7 +9,7 @@ import type { Catalog } from './catalog.ts';
 export interface IndexLimits {
   /** Applies in addition to the budget of the disk. */
   readonly fileBytes: number;
-  /** For the distinct profiles, countries and referrers. */
+  /** Limits a report's counters of terms, and separately those of destinations and rules. */
   readonly memoryBytes: number;
 }
 
@@ -31,6 +31,8 @@ const rebuildIntervalMs = hourMs;
 const retryMs = 6 * hourMs;
 /** After giving way, a new index stays within the smaller budget, so it only waits for the other data to be written. */
 const giveWayMs = 60_000;
+/** A cell has 22 bits for its referrer. */
+const referrersMax = 4_000_000;
 
 export class SizeLimit {
   readonly #tools: LimitTools;
@@ -79,6 +81,8 @@ export class SizeLimit {
         'the distinct referrers of the click index exceed their share of node.memoryBytes',
         Infinity,
       );
+    if (catalog.referrers.count > referrersMax)
+      throw this.#exceeded(`the click index has more than ${referrersMax} distinct referrers`, Infinity);
     if (budget.mustGiveWay)
       throw this.#exceeded('the click index was deleted to leave the disk to other data', maxBytes, giveWayMs);
     const today = Math.floor(clock.nowMs() / dayMs);

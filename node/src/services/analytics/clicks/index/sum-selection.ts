@@ -1,27 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// Selects links from the click index, and adds up their visits, one block at a time. The index has no URLs or titles, so
-// the few links that a response can name are then read from their shards.
-import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
-import { normalizeTag } from '@shortlink/common/links/link-attributes.ts';
-import { liveStatuses } from '@shortlink/common/links/link-status.ts';
+// Selects links from the click index, and adds up their visits, one block at a time. Read shape-counters.ts next.
 import { blockOf } from '../../../../ports/click-store.ts';
 import type { ReadOptions } from '../../../../ports/shards.ts';
-import { normalizeUtm, utmFields } from '../../../../ports/utm-values.ts';
+import { hexId, omitted } from '../../click-storage/combinations.ts';
 import type { SelectionQuery, VisitedTotals } from '../query/click-reader.ts';
-import { utmTest } from '../query/link-selection.ts';
-import { LinkTally } from '../query/link-tally.ts';
-import { sumKinds } from '../query/link-totals.ts';
-import type { RankedLink } from '../query/link-totals.ts';
-import { newSums, periodFigures, summedDays } from '../query/sum-query.ts';
-import { targetFilterOf } from '../read/attribution.ts';
-import { sumOf } from '../read/shares.ts';
+import { namesMax } from '../query/period-sums.ts';
+import { newSums, periodFigures } from '../query/sum-query.ts';
+import { withRemainder } from '../read/shares.ts';
+import { TopList } from '../read/top-list.ts';
+import type { IdCounts } from './id-counts.ts';
 import type { IndexView } from './index-updater.ts';
-import { storedLinkOf } from './link-pages.ts';
-import type { StoredLink } from './link-pages.ts';
-import { PartAdder } from './part-adder.ts';
-import { Ranking } from './ranking.ts';
-import type { NamedLink } from './ranking.ts';
-import { addBlock } from './sum-parts.ts';
+import { newIdCounts, PartAdder } from './part-adder.ts';
+import { byRank, namedLinks } from './ranking.ts';
+import { ShapeCounters, shapeTest } from './shape-counters.ts';
+import type { CountedLink } from './shape-counters.ts';
 
 /** The totals lack the links that have never had a visit. */
 export async function sumSelection(
@@ -29,82 +21,54 @@ export async function sumSelection(
   query: SelectionQuery,
   options: ReadOptions,
 ): Promise<VisitedTotals> {
-  const { catalog } = view;
-  const { selector } = query.matches;
-  const isSelected = linkTest(query);
-  const linksIn = catalog.links.reader(requiredValues(query));
-  const filterOf = targetFilterOf(selector);
+  const tables = { destinations: newIdCounts(view), rules: newIdCounts(view) };
+  let pass = await addSelected(view, query, tables);
+  while ([tables.destinations.endPass(), tables.rules.endPass()].includes(false))
+    pass = await addSelected(view, query, tables);
+  const { sums, adder, counters, top, codes, blocks, counts } = pass;
+  await adder.finish();
+  const figures = periodFigures(query.sums, sums);
+  const tallied = { ...counters.tally.totals(), ...counts, allTime: counters.allTime };
+  const listed = tables.destinations.top().map(({ id, clicks }) => ({ name: hexId(id), clicks }));
+  const destinations = withRemainder(listed, omitted, figures.stats.clicks);
+  const rankings = { links: top.sorted(), destinations: tables.destinations.top(), rules: tables.rules.top() };
+  function* again(): Generator<readonly CountedLink[]> {
+    for (const block of blocks) {
+      counters.endBlock();
+      yield view.catalog.links.read(block, counters.select);
+    }
+  }
+  const ranked = await namedLinks(view, rankings, { isSelected: shapeTest(query), blocks: again() }, options);
+  return { totals: { ...figures, ...tallied, ranked, destinations, isComplete: true }, codes };
+}
+
+async function addSelected(view: IndexView, query: SelectionQuery, tables: Record<'destinations' | 'rules', IdCounts>) {
+  const { catalog, pace } = view;
   const sums = newSums(query.sums);
-  const adder = new PartAdder(catalog, sums);
-  const tally = new LinkTally(selector);
-  const ranking = new Ranking();
+  const counters = new ShapeCounters(query, sums, tables.destinations);
+  const adder = new PartAdder(view, { query: query.sums, sums, rules: tables.rules, counters });
+  const top = new TopList<CountedLink>(namesMax, byRank);
   const codes = new Set<string>();
-  let allTime = sumKinds([]);
+  const counts = { linkCount: 0, imported: 0 };
+  /** The blocks that have selected links. */
+  const blocks: number[] = [];
+  await adder.start();
   // Later blocks have newer links, which win a tie, so this order leaves few candidates for the ranking to sort.
   for (let block = blockOf(catalog.store.lastSeriesId); block >= 1; block--) {
-    await view.pace();
-    const links = linksIn(block).filter(isSelected);
-    if (links.length === 0) continue;
-    const selected = catalog.withTotals(links);
-    sums.nextSeries(filterOf && new Map(links.map((link) => [link.series, filterOf(link)])));
-    adder.select(selected, filterOf === undefined);
-    await addBlock(view, adder, block, summedDays(query.sums));
-    const summed = selected.map((one) => {
-      const targets = adder.targetsOf(one);
-      return { link: one.of, targets, clicks: sumOf(targets) };
-    });
-    tally.add(summed);
-    ranking.add(summed);
-    allTime = sumKinds([allTime, ...selected.map((one) => one.allTime)]);
-    // Each code is a substring, which would keep its whole page in memory.
-    if (query.includeCodes === true)
-      for (const code of structuredClone(links.map((link) => link.code))) codes.add(code);
+    await pace();
+    const links = catalog.links.read(block, counters.select);
+    if (links.length > 0) {
+      blocks.push(block);
+      await adder.addBlock(block, links);
+    }
+    counters.endBlock();
+    counts.linkCount += links.length;
+    for (const link of links) {
+      counts.imported += link.imported;
+      if (link.clicks > 0) top.add(link);
+      if (query.includeCodes === true) codes.add(link.codeOf(link.id));
+    }
   }
-  const figures = periodFigures(query.sums, sums);
-  const destinations = ranking.destinations(figures.stats.clicks);
-  const ranked = await readNamed(view, ranking.links([...destinations, ...figures.stats.rules]), isSelected, options);
-  return { totals: { ...figures, ...tally.totals(), ranked, allTime, destinations, isComplete: true }, codes };
-}
-
-function linkTest({ matches, ifCreator }: SelectionQuery): (link: StoredLink) => boolean {
-  const { selector, filter, excludeBlocked = false } = matches;
-  const { creatorId, domain, tags = [], statuses = liveStatuses } = filter;
-  const choices = selector.tags?.map(normalizeTag) ?? [];
-  const hasHadUtm = utmTest(selector);
-  return (link) =>
-    statuses.includes(link.status) &&
-    !(excludeBlocked && link.isBlocked) &&
-    (creatorId ?? link.creatorId) === link.creatorId &&
-    (ifCreator ?? link.creatorId) === link.creatorId &&
-    (domain === undefined || domain === (splitCode(link.code).domain ?? defaultDomain)) &&
-    tags.every((tag) => link.tags.includes(tag)) &&
-    (choices.length === 0 || choices.some((tag) => link.tags.includes(tag))) &&
-    hasHadUtm(link);
-}
-
-/** Returns values that every link has if it passes `linkTest`. */
-function requiredValues({ matches: { selector, filter }, ifCreator }: SelectionQuery): readonly string[] {
-  const { creatorId = ifCreator, tags = [], statuses = [] } = filter;
-  const utm = utmFields.map((field) => selector[field]).map((value) => value && normalizeUtm(value));
-  return [creatorId, ...tags, statuses.length === 1 ? statuses[0] : undefined, ...utm].filter(
-    (one) => one !== undefined,
-  );
-}
-
-/** A link may have changed since the index was updated, so it must pass the test again. */
-async function readNamed(
-  { catalog, linksBySeries }: IndexView,
-  named: readonly NamedLink[],
-  isSelected: (link: StoredLink) => boolean,
-  options: ReadOptions,
-): Promise<RankedLink[]> {
-  const wanted = named.map(({ id, clicks }) => ({ id, clicks, series: catalog.links.seriesOf(id) }));
-  const links = await linksBySeries(
-    wanted.map(({ series }) => series),
-    options,
-  );
-  return wanted.flatMap(({ id, clicks, series }) => {
-    const link = links.get(series);
-    return link !== undefined && isSelected(storedLinkOf(id, series, link)) ? [{ link, clicks }] : [];
-  });
+  counters.flush();
+  return { sums, adder, counters, top, codes, blocks, counts };
 }

@@ -11,12 +11,12 @@ import { sourceOf } from '../../visitors/sources.ts';
 import { DailySumsReader } from '../daily/daily-sums.ts';
 import { assumedTarget, matchTarget, recordedTarget } from '../read/attribution.ts';
 import type { TargetFilter } from '../read/attribution.ts';
-import { Matcher, matches } from '../read/click-filter.ts';
+import { anyRule, Matcher, matches } from '../read/click-filter.ts';
 import type { ClickFilter } from '../read/click-filter.ts';
 import { quarterOf } from '../read/click-period.ts';
 import type { Intervals, Period, Span } from '../read/click-period.ts';
 import type { SeriesPart } from '../read/read-series.ts';
-import { ranked, sharesOf, sumOf, withRemainder } from '../read/shares.ts';
+import { addClicks, ranked, rankedSums, sharesOf, sumOf, withRemainder } from '../read/shares.ts';
 import type { Share } from '../read/shares.ts';
 
 export interface PeriodCounts extends KindCounts {
@@ -61,7 +61,6 @@ interface ProfileTerm extends Term, Profile {
 }
 
 interface TargetTerm extends Term {
-  readonly series: string;
   readonly name: string;
   bots: number;
   previews: number;
@@ -75,6 +74,10 @@ export interface CellTerms {
   readonly country: Term;
   readonly referrer: Term;
   readonly target: TargetTerm;
+}
+
+interface ListedRule extends Share {
+  readonly series: string;
 }
 
 interface RouteTerm {
@@ -92,14 +95,14 @@ type TargetCounts = PeriodCounts & Pick<PeriodStats, 'fallbacks'>;
 const noCounts: TargetCounts = { clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
 
 export class PeriodSums {
+  readonly matcher: Matcher;
   readonly #period: Period;
-  readonly #matcher: Matcher;
   /** Quarter hours: the first that is read, and the bounds of the period. */
   readonly #base: number;
   readonly #first: number;
   readonly #end: number;
   readonly #byQuarter: Float64Array;
-  #targetFilters: ReadonlyMap<string, TargetFilter> | undefined;
+  readonly #targetFilters: ReadonlyMap<string, TargetFilter> | undefined;
   readonly #profiles = new Map<string, ProfileTerm>();
   readonly #countries = new Map<string, Term>();
   readonly #referrers = new Map<string, Term>();
@@ -109,14 +112,16 @@ export class PeriodSums {
   readonly #direct: Term;
   readonly #mapped = new WeakMap<Dictionary, MappedTerms>();
   readonly #daily: DailySumsReader;
-  /** The visits of the series that `nextSeries` has forgotten. */
-  #earlierCounts = noCounts;
+  readonly #unlistedBySource = new Map<string, number>();
+  readonly #listedRules: ListedRule[] = [];
+  /** The visits of the terms that `addTargets` has received. */
+  readonly #otherCounts = { ...noCounts };
   #hasUndecided = false;
 
   /** `fromMs` is the start of the period, or of the previous one if that is wanted too. */
   constructor(period: Period, fromMs: number, filter: ClickFilter, targets?: ReadonlyMap<string, TargetFilter>) {
     this.#period = period;
-    this.#matcher = new Matcher(filter);
+    this.matcher = new Matcher(filter);
     this.#base = quarterOf(fromMs);
     this.#first = quarterOf(period.fromMs);
     this.#end = quarterOf(period.toMs);
@@ -128,61 +133,66 @@ export class PeriodSums {
 
   add({ series, blocks, dailySums }: Omit<SeriesPart, 'allTime'>): void {
     for (const block of blocks) this.#addBlock(series, block);
-    for (const sums of dailySums) this.#addDailySums(sums, this.target(series, assumedTarget(omitted)));
+    for (const sums of dailySums) this.addDailySums(sums, this.target(series, assumedTarget(omitted)));
   }
 
-  /** Forgets the figures of each series that was added, but not their total, and sets the filters of the next ones. */
-  nextSeries(targets: ReadonlyMap<string, TargetFilter> | undefined): void {
-    this.#earlierCounts = this.#totalCounts();
-    this.#firstTargets.clear();
-    this.#otherTargets.clear();
-    this.#targetFilters = targets;
+  /** Adds terms from `newTarget` to the totals, once all their cells have been added. */
+  addTargets(targets: readonly TargetTerm[]): void {
+    addCounts(this.#otherCounts, targets);
   }
 
-  #totalCounts(): TargetCounts {
-    return this.countsOf(this.#firstTargets.keys(), this.#earlierCounts);
+  /** Counts clicks of a referrer that has no term of its own, because it is not among the top. */
+  addUnlisted(source: string, clicks: number): void {
+    addClicks(this.#unlistedBySource, source, clicks);
+  }
+
+  /** Names some of the clicks whose profile has `anyRule`. */
+  listRule(rule: ListedRule): void {
+    this.#listedRules.push(rule);
+  }
+
+  dailyReferrers(): readonly string[] {
+    return this.#daily.shares('referrer').map(({ name }) => name);
   }
 
   covers(quarter: number): boolean {
     return quarter >= this.#base && quarter < this.#end;
   }
 
-  /** The quarter hour must be covered. */
-  addCell(quarter: number, count: number, { profile, country, referrer, target }: CellTerms): void {
+  /** The quarter hour must be covered. Returns whether the visits are matching clicks in the period. */
+  addCell(quarter: number, count: number, { profile, country, referrer, target }: CellTerms): boolean {
     const isDirect = referrer === this.#direct;
     const byVisitor = Math.min(profile.match, country.match, isDirect ? profile.directMatch : referrer.match);
     // With many links, reading the target usually misses the CPU cache.
     const match = byVisitor === matches.no ? byVisitor : Math.min(byVisitor, target.match);
     if (match !== matches.yes) {
       this.#hasUndecided ||= match === matches.undecided;
-      return;
+      return false;
     }
     if (profile.otherSum === undefined) this.#addClicks(quarter, count, target);
-    if (quarter < this.#first) return;
+    if (quarter < this.#first) return false;
     if (profile.otherSum !== undefined) {
       target[profile.otherSum] += count;
-      return;
+      return false;
     }
     if (profile.isScan) target.scans += count;
     if (isDirect) profile.directClicks += count;
-    profile.series ??= target.series;
     profile.clicks += count;
     country.clicks += count;
     referrer.clicks += count;
+    return true;
   }
 
   profile(term: string): ProfileTerm {
-    return this.#profiles.get(term) ?? added(this.#profiles, term, profileTermOf(profileOf(term), this.#matcher));
+    return this.#profiles.get(term) ?? added(this.#profiles, term, profileTermOf(profileOf(term), this.matcher));
   }
 
   country(term: string): Term {
-    return this.#countries.get(term) ?? added(this.#countries, term, { match: this.#matcher.country(term), clicks: 0 });
+    return this.#countries.get(term) ?? added(this.#countries, term, { match: this.matcher.country(term), clicks: 0 });
   }
 
   referrer(term: string): Term {
-    return (
-      this.#referrers.get(term) ?? added(this.#referrers, term, { match: this.#matcher.referrer(term), clicks: 0 })
-    );
+    return this.#referrers.get(term) ?? added(this.#referrers, term, { match: this.matcher.referrer(term), clicks: 0 });
   }
 
   target(series: string, name: string): TargetTerm {
@@ -193,12 +203,11 @@ export class PeriodSums {
   }
 
   #newTarget(series: string, name: string): TargetTerm {
-    const match = matchTarget(this.#targetFilters?.get(series), name);
-    return { series, name, match, clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
+    return newTarget(this.#targetFilters?.get(series), name);
   }
 
-  #addDailySums(sums: SeriesPart['dailySums'][number], target: TargetTerm): void {
-    const match = Math.min(target.match, this.#matcher.isEmpty ? matches.yes : matches.undecided);
+  addDailySums(sums: SeriesPart['dailySums'][number], target: TargetTerm): void {
+    const match = Math.min(target.match, this.matcher.isEmpty ? matches.yes : matches.undecided);
     this.#hasUndecided ||= match === matches.undecided;
     if (match !== matches.yes) return;
     this.#daily.add(sums, target, (quarter, clicks) => {
@@ -215,9 +224,9 @@ export class PeriodSums {
       const referrer = referrers[cell.referrer];
       if (profile === undefined || route === undefined || referrer === undefined) return;
       const { country, destination } = route;
-      if (!this.covers(quarter) || this.#matcher.precedesTest(quarter, destination)) return;
+      if (!this.covers(quarter) || this.matcher.precedesTest(quarter, destination)) return;
       const target = this.target(series, recordedTarget(destination, profile.rule) || profile.assumedTarget);
-      this.addCell(quarter, count, { profile, country, referrer, target });
+      if (this.addCell(quarter, count, { profile, country, referrer, target })) profile.series ??= series;
     });
   }
 
@@ -239,22 +248,16 @@ export class PeriodSums {
   /** Returns the visits of these series in the period, plus `others`. */
   countsOf(series: Iterable<string>, others: TargetCounts = noCounts): TargetCounts {
     const counts = { ...others };
-    for (const one of series)
-      for (const target of this.targetsOf(one)) {
-        counts.clicks += target.clicks;
-        counts.bots += target.bots;
-        counts.previews += target.previews;
-        counts.scans += target.scans;
-        counts.fallbacks += target.fallbacks;
-      }
+    for (const one of series) addCounts(counts, this.targetsOf(one));
     return counts;
   }
 
   /** Returns, for each rule with clicks, one series in which it matched. */
   seriesByRule(): ReadonlyMap<string, string> {
-    return new Map(
-      [...this.#profiles.values()].flatMap(({ rule, series }) => (rule && series ? [[rule, series]] : [])),
+    const own = [...this.#profiles.values()].flatMap(({ rule, series }) =>
+      rule && series ? { name: rule, series } : [],
     );
+    return new Map([...own, ...this.#listedRules].map(({ name, series }) => [name, series]));
   }
 
   /** Returns the clicks of a series by target. It also lists the targets whose visits did not match. */
@@ -279,6 +282,11 @@ export class PeriodSums {
     return clicks;
   }
 
+  #named(rules: readonly Share[]): readonly Share[] {
+    const unnamed = sumOf(rules.filter(({ name }) => name === anyRule));
+    return [...rules.filter(({ name }) => name !== anyRule), ...withRemainder(this.#listedRules, 'other', unnamed)];
+  }
+
   stats(maxNames = namesMax): PeriodStats & { readonly caveats: readonly SumsCaveat[] } {
     const daily = this.#daily;
     const profiles = [...this.#profiles.values()];
@@ -290,7 +298,7 @@ export class PeriodSums {
       referrer: [...listOf(this.#referrers), ...daily.shares('referrer')],
       browser: [...byField('browser'), ...daily.shares('browser')],
       os: [...byField('os'), { name: omitted, clicks: daily.clicks }],
-      rule: [...byField('rule'), { name: omitted, clicks: daily.clicks }],
+      rule: [...this.#named(byField('rule')), { name: omitted, clicks: daily.clicks }],
     };
     // Daily sums cover whole UTC days, which can exceed the period.
     const total = sumOf(profiles) + daily.clicks;
@@ -312,6 +320,7 @@ export class PeriodSums {
       return withRemainder(withRemainder(listed, 'other', sumOf(named)), none, total);
     };
     const inApps = profiles.map(({ app, directClicks }) => ({ name: app, clicks: directClicks }));
+    const unlisted = rankedSums(this.#unlistedBySource);
     const lacking = ranked(
       details.flatMap((name) =>
         sharesOf(
@@ -326,19 +335,33 @@ export class PeriodSums {
       filterIncomplete: this.#hasUndecided,
     };
     return {
-      ...this.#totalCounts(),
+      ...this.countsOf(this.#firstTargets.keys(), this.#otherCounts),
       series: this.seriesOf(this.#period),
       countries: known([...listOf(this.#countries), ...daily.shares('country')]),
       devices: known([...byField('device'), ...daily.shares('device')]),
       operatingSystems: known(stored.os),
       browsers: known(stored.browser),
       apps: known(byField('app'), 'none'),
-      referrers: top(stored.referrer, 'direct'),
-      sources: top([...stored.referrer, ...inApps], 'direct', sourceOf),
+      referrers: top([...stored.referrer, { name: 'other', clicks: sumOf(unlisted) }], 'direct'),
+      sources: top([...stored.referrer, ...unlisted, ...inApps], 'direct', sourceOf),
       rules: top(stored.rule, 'none'),
       omitted: lacking,
       caveats: (Object.keys(applies) as SumsCaveat[]).filter((caveat) => applies[caveat]),
     };
+  }
+}
+
+export function newTarget(filter: TargetFilter | undefined, name: string): TargetTerm {
+  return { name, match: matchTarget(filter, name), clicks: 0, bots: 0, previews: 0, scans: 0, fallbacks: 0 };
+}
+
+function addCounts(counts: Record<keyof TargetCounts, number>, targets: readonly TargetCounts[]): void {
+  for (const target of targets) {
+    counts.clicks += target.clicks;
+    counts.bots += target.bots;
+    counts.previews += target.previews;
+    counts.scans += target.scans;
+    counts.fallbacks += target.fallbacks;
   }
 }
 

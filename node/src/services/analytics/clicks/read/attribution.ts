@@ -167,12 +167,17 @@ export function targetFilters(
 /** Returns a function that creates the filter of a link, or undefined if all targets count. */
 export function targetFilterOf(selector: TargetSelector): ((link: LinkFacts) => TargetFilter) | undefined {
   if (!selectsTargets(selector)) return undefined;
-  const ids = (selector.destination ?? []).flatMap(
-    (name) => /^destination-([\da-f]{8})$/.exec(name)?.[1] ?? [name, URL.parse(name)?.href ?? name].map(idOfUrl),
-  );
-  const wantedIds = ids.length === 0 ? undefined : new Set(ids);
+  const wantedIds = wantedIdsOf(selector);
   const isSelected = selectsUtm(selector) ? utmMatcher(selector) : undefined;
   return (link) => ({ link, hasUtm: isSelected && link.destinations.map(({ utm }) => isSelected(utm)), wantedIds });
+}
+
+/** Returns undefined if all destinations count. */
+export function wantedIdsOf({ destination = [] }: TargetSelector): ReadonlySet<string> | undefined {
+  const ids = destination.flatMap(
+    (name) => /^destination-([\da-f]{8})$/.exec(name)?.[1] ?? [name, URL.parse(name)?.href ?? name].map(idOfUrl),
+  );
+  return ids.length === 0 ? undefined : new Set(ids);
 }
 
 /** Returns one of `matches`. */

@@ -21,6 +21,9 @@ export interface ClickFilter {
 /** The result of several conditions is their minimum. `undecided` means that a required detail was not stored. */
 export const matches = { no: 0, undecided: 1, yes: 2 } as const;
 
+/** The rule of a profile that stands for all rules. Whoever counts its visits must test their own rule. */
+export const anyRule = 'rule-';
+
 export class Matcher {
   readonly isEmpty: boolean;
   readonly #scan: boolean | undefined;
@@ -45,6 +48,10 @@ export class Matcher {
     this.isEmpty = given.length === 0 && scan === undefined && testStart === undefined;
   }
 
+  has(field: keyof ClickFilter): boolean {
+    return this.#names.has(field);
+  }
+
   /** Within the test's first quarter hour, its visits are those that recorded the link's own URL too. */
   precedesTest(quarter: number, destination: string): boolean {
     return quarter < this.#testStart && (quarter + 1 <= this.#testStart || !destination.includes(linkUrlSeparator));
@@ -56,8 +63,12 @@ export class Matcher {
       this.#match('device', device || 'unknown'),
       this.#match('os', os || 'unknown'),
       this.#match('browser', browser || 'unknown'),
-      this.#match('rule', rule || 'none'),
+      rule === anyRule ? matches.yes : this.rule(rule),
     );
+  }
+
+  rule(name: string): number {
+    return this.#match('rule', name || 'none');
   }
 
   country(country: string): number {

@@ -29,7 +29,11 @@ export function withRemainder(shares: readonly Share[], name: string, total: num
 }
 
 export function ranked(shares: readonly Share[]): readonly Share[] {
-  return shares.toSorted((a, b) => b.clicks - a.clicks || (a.name < b.name ? -1 : 1));
+  return shares.toSorted(byClicks);
+}
+
+export function byClicks(a: Share, b: Share): number {
+  return b.clicks - a.clicks || (a.name < b.name ? -1 : 1);
 }
 
 export function sumOf(items: readonly { readonly clicks: number }[]): number {
