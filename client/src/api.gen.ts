@@ -423,6 +423,8 @@ export interface Methods {
     readonly scan?: boolean | undefined;
     /** One row per link, or one per link, quarter hour and combination. */
     readonly rows?: "links" | "combinations" | undefined;
+    /** Leave out the links without a matching visit in the period. The export of a creator or of the cluster then takes time only for links that have ever been visited, as with rows=combinations. */
+    readonly omitUnvisited?: boolean | undefined;
     /** csv and ndjson return all rows in one response, without caveats. If links would be missing, the request fails, or its response is cut short by closing the connection. The typed client supports only json. */
     readonly format?: "json" | "csv" | "ndjson" | undefined;
     /** The cursor returned with the previous page. */

@@ -257,6 +257,12 @@ export const clickOperations = {
         .enum(['links', 'combinations'])
         .default('links')
         .describe('One row per link, or one per link, quarter hour and combination.'),
+      omitUnvisited: z
+        .boolean()
+        .optional()
+        .describe(
+          'Leave out the links without a matching visit in the period. The export of a creator or of the cluster then takes time only for links that have ever been visited, as with rows=combinations.',
+        ),
       format: z
         .enum(['json', 'csv', 'ndjson'])
         .default('json')

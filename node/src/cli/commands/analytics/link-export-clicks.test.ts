@@ -75,3 +75,11 @@ test('every export reports clicks that are held in memory', async () => {
     expect(headers.get('x-shortlink-warning')).toBe(warning.replace('’', "'"));
   }
 });
+
+test('--omit-unvisited leaves out a link without visits', async () => {
+  const codes = async (...flags: readonly string[]) => {
+    const { outBytes } = await runCli(['link', 'export-clicks', 'sale', ...flags], environment);
+    return new TextDecoder().decode(outBytes).match(/^\w+/gm);
+  };
+  expect([await codes(), await codes('--omit-unvisited')]).toEqual([['code', 'sale'], ['code']]);
+});

@@ -3,6 +3,7 @@
 import { caveatTexts } from '@shortlink/common/analytics/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/analytics/click-caveats.ts';
 import { command } from '@shortlink/common/cli/command.ts';
+import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { exportText } from '../../../services/analytics/clicks/export/click-csv.ts';
 import { LocalDays } from '../../../services/analytics/clicks/read/local-days.ts';
 import { queryClientOf } from '../../client/api-client.ts';
@@ -25,6 +26,11 @@ export const linkExportClicks = command({
       values: ['links', 'combinations'],
       default: 'links',
       help: 'One row per link, or one per link, quarter hour and combination.',
+    },
+    'omit-unvisited': {
+      kind: 'bool',
+      default: false,
+      help: 'Leave out the links without a matching visit in the period. This is much faster if most links have no visits.',
     },
     format: {
       kind: 'enum',
@@ -51,24 +57,29 @@ export const linkExportClicks = command({
     const api = queryClientOf(apiOf(flags), io);
     const codes = await codesOf(apiOf(flags), flags.codes);
     const code = await codeOf(apiOf(flags), args.code);
-    const query = { ...selectionOf({ ...flags, codes }, given), code, rows };
+    const omitUnvisited = flags['omit-unvisited'] || undefined;
+    const query = { ...selectionOf({ ...flags, codes }, given), code, rows, omitUnvisited };
     const startMs = Date.now();
     const { header, linesOf } = exportText(rows, format);
     const caveats = new Set<Caveat>();
     async function* texts(): AsyncGenerator<string> {
       let cursor: string | undefined;
+      let count = 0;
       do {
         const page = await api.exportClicks({ ...query, cursor });
+        clearProgress(io);
         requireWhole(page);
         // Fix the last day, so that all pages cover the same period even if the export passes midnight.
         if (query.period === undefined)
           query.to ??= new LocalDays(query.timeZone ?? 'UTC').format(startMs).slice(0, 10);
         yield (cursor === undefined ? mark + header : '') + linesOf(page[rows] ?? []);
         for (const caveat of page.caveats ?? []) caveats.add(caveat);
+        count += page[rows]?.length ?? 0;
+        showProgress(io, `${count} rows`, 0, 0);
         cursor = page.nextCursor;
       } while (cursor !== undefined);
     }
-    await write(io, out, texts());
+    await write(io, out, texts()).finally(() => clearProgress(io));
     for (const caveat of caveats) io.err(`warning: ${caveatTexts[caveat] ?? caveat}`);
   },
 });

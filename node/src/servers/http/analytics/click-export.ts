@@ -3,7 +3,7 @@
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
-import type { ClickQuery, ClickService } from '../../../services/analytics/clicks/clicks.ts';
+import type { ClickService, ExportQuery } from '../../../services/analytics/clicks/clicks.ts';
 import { exportText } from '../../../services/analytics/clicks/export/click-csv.ts';
 import type { CombinationRow, LinkRow } from '../../../services/analytics/clicks/export/export-clicks.ts';
 import { datesOf, filterTexts } from '../../../services/analytics/clicks/export/export-context.ts';
@@ -18,7 +18,7 @@ interface ExportRequest {
   readonly clicks: ClickService;
   readonly shortUrls: ShortUrls;
   readonly rows: 'links' | 'combinations';
-  readonly query: ClickQuery;
+  readonly query: ExportQuery;
   /** Returns the options of a page that starts now. */
   readonly options: () => ClickOptions;
 }

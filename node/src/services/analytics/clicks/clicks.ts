@@ -58,6 +58,11 @@ import { aboutLink, replaceTotals } from './record/replace-totals.ts';
 
 type Selection = LinkSelector & ClickFilter & PeriodQuery;
 
+export interface ExportQuery extends Selection {
+  /** If true, a link needs a matching visit in the period to have a row. */
+  readonly omitUnvisited?: boolean | undefined;
+}
+
 export interface ClickQuery extends Selection {
   readonly includePrevious?: boolean | undefined;
   /** If false, the series of a creator or the cluster gets no imported totals. Other selections always have them. */
@@ -207,8 +212,12 @@ export class ClickService {
     return { ...query, to: lastDayOf(query, this.#dependencies.clock.nowMs()) };
   }
 
-  async exportLinks(query: Selection, cursor: string | undefined, options: ClickOptions): Promise<ExportPage<LinkRow>> {
-    const request = this.#begin(query, options);
+  async exportLinks(
+    query: ExportQuery,
+    cursor: string | undefined,
+    options: ClickOptions,
+  ): Promise<ExportPage<LinkRow>> {
+    const request = { ...this.#begin(query, options), omitUnvisited: query.omitUnvisited };
     return withRetention(request, await exportLinkRows(request, cursor));
   }
 
@@ -217,7 +226,7 @@ export class ClickService {
     cursor: string | undefined,
     options: ClickOptions,
   ): Promise<ExportPage<CombinationRow>> {
-    const request = this.#begin(query, options);
+    const request = { ...this.#begin(query, options), omitUnvisited: true };
     return withRetention(request, await exportCombinations(request, cursor));
   }
 

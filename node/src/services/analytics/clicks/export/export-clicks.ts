@@ -68,6 +68,7 @@ export async function exportLinkRows(request: ExportRequest, cursor: string | un
       const { clicks, bots, previews } = counts.allTime;
       // The series of a purged link is empty.
       if (link.fields === undefined && clicks + bots + previews === 0) return [];
+      if (request.omitUnvisited === true && counts.clicks + counts.bots + counts.previews === 0) return [];
       const utm = link.fields && utmOfPeriod(link.fields, counts.targets);
       return [{ ...counts, link, utm, allTime: clicks + importedClicks(link.fields ?? {}) }];
     });

@@ -24,8 +24,8 @@ import { quarterOf } from '../read/click-period.ts';
 import type { Span } from '../read/click-period.ts';
 import { lastVisits } from '../read/last-visits.ts';
 import type { LastVisit, LastVisitQuery } from '../read/last-visits.ts';
-import { listLinkSeries } from '../read/list-link-series.ts';
-import type { SeriesPage, SeriesPageQuery } from '../read/list-link-series.ts';
+import { LinkSeriesLister } from '../read/list-link-series.ts';
+import type { SeriesPage, SeriesPosition } from '../read/list-link-series.ts';
 import { OrderedTotals } from '../read/ordered-totals.ts';
 import { readSeries } from '../read/read-series.ts';
 import type { SelectionSummary } from './link-selection.ts';
@@ -82,7 +82,7 @@ export interface ClickReader extends Pick<IndexReader, 'selection'> {
   sum(query: SumQuery, options: CallOptions): Promise<Summed>;
   combinations(query: SeriesQuery & Span, options: CallOptions): Promise<CombinationPage>;
   /** Lists the series of all links that have visits, including deleted links. */
-  linkSeries(query: SeriesPageQuery, options: CallOptions): Promise<SeriesPage>;
+  linkSeries(position: SeriesPosition, options: CallOptions): Promise<SeriesPage>;
   lastVisits(query: LastVisitQuery, options: CallOptions): Promise<ReadonlyMap<string, LastVisit>>;
 }
 
@@ -98,6 +98,7 @@ type Dependencies = Pick<ServiceDependencies, 'shards' | 'clock'>;
 export function newClickReader({ shards, clock }: Dependencies, index?: IndexReader): ClickReader {
   const nodes = new NodeReachability(shards, clock);
   const ordered = new OrderedTotals(clock);
+  const lister = new LinkSeriesLister({ shards, clock });
   return {
     async totals(series, options) {
       const totals = new Map<string, number>();
@@ -139,8 +140,8 @@ export function newClickReader({ shards, clock }: Dependencies, index?: IndexRea
     async lastVisits(query, options) {
       return retryMoved(async () => lastVisits({ shards, clock }, query, confirmed(options)));
     },
-    async linkSeries(query, options) {
-      return retryMoved(async () => listLinkSeries({ shards, clock }, query, linearizable(options)));
+    async linkSeries(position, options) {
+      return retryMoved(async () => lister.list(position, linearizable(options)));
     },
   };
 }
