@@ -17,11 +17,11 @@ export const chunkReadMetrics = {
   },
   shortlink_node_chunk_synchronous_reads_total: {
     type: 'counter',
-    help: 'Reads of a local chunk copy that a redirect thread made itself, which is the fastest path.',
+    help: 'Reads of a local chunk copy that a redirect or API thread made itself, which is the fastest path.',
   },
   shortlink_node_chunk_slow_reads_total: {
     type: 'counter',
-    help: 'Reads of a local chunk copy that blocked a redirect thread for over 5 ms, excluding waits for a CPU. The thread then reads asynchronously for up to 30 seconds.',
+    help: 'Reads of a local chunk copy that blocked a redirect or API thread for over 5 ms, excluding waits for a CPU. The thread then reads asynchronously for up to 30 seconds.',
   },
   shortlink_node_chunk_tail_bytes: {
     type: 'gauge',

@@ -211,7 +211,7 @@ function systemDependencies(config: Config, shards: Services['shards']) {
 
 /** Creates the services for the calling thread. */
 export function newServices(config: Config, shares: EngineShares, ports: ServicePorts, metrics: MetricsSink): Services {
-  const { engine, shards } = connectShards(shares, ports);
+  const { engine, shards } = connectShards(shares, ports, { dataDir: config.data.dir, metrics });
   const dependencies = systemDependencies(config, shards);
   const timedDependencies = { ...dependencies, timers: systemTimers };
   const feeds = new ShardFeeds(timedDependencies);

@@ -44,9 +44,9 @@ import { newRequestMemory } from '../memory/request-limiter.ts';
 import { blocklistOf } from '../shared/blocklist-file.ts';
 import { limitConnections, reportDrops } from '../shared/connection-budget.ts';
 import type { BlocklistCommand, DrainThreadCommand, DrainReport, RedirectThreadData } from '../shared/messages.ts';
+import { openLocalChunks } from '../shared/open-local-chunks.ts';
 import { atOnce, callTime, portChannel } from '../shared/port-channel.ts';
 import { ThreadRoot } from '../shared/thread-root.ts';
-import { openLocalChunks } from './open-local-chunks.ts';
 import { outageLog } from './outage-log.ts';
 
 const root = new ThreadRoot<{ readonly config: Config }, DrainThreadCommand | BlocklistCommand, DrainReport>(

@@ -17,7 +17,7 @@ import {
 import type { HotScan } from '../state/generations.ts';
 import type { ReadContext, ReadSpec, ResultSpec } from './base/read-spec.ts';
 import type { ReadOpOf, ReadResultOf, RecordEntry } from './base/reads.ts';
-import { getRow, scanRows } from './base/tiers.ts';
+import { getRow, getRows, scanRows } from './base/tiers.ts';
 import type { Tiers } from './base/tiers.ts';
 
 export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
@@ -31,6 +31,11 @@ export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
     records: entriesOf(key, getRow(tiers, namespaces.record, key), state),
     next: undefined,
   }),
+  executeMany(operations, tiers, { state }) {
+    const keys = operations.map(({ key }) => key);
+    const rows = getRows(tiers, namespaces.record, keys);
+    return keys.map((key, i) => ({ kind: 'records', records: entriesOf(key, rows[i], state), next: undefined }));
+  },
 };
 
 export const recordsRead: ReadSpec<ReadOpOf<'records'>> = {

@@ -16,7 +16,7 @@ export interface LocalChunks extends Disposable {
   readonly poll: () => void;
 }
 
-/** Connects a redirect thread to the chunk copies in the data directory. */
+/** Connects the calling thread to the chunk copies in the data directory. */
 export function openLocalChunks(
   dataDir: string,
   reader: KvReader,
