@@ -7,7 +7,8 @@ import { examplesMax } from './link-examples.ts';
 export interface BlockAll extends Omit<MatchingLinks, 'cursor'> {
   /** The response to the first request, if the caller has already sent it. */
   readonly firstPage?: Awaited<ReturnType<Methods['blockMatchingLinks']>> | undefined;
-  readonly onProgress?: (count: number) => void;
+  /** `extent` says how far a scan of all links has come, as in " up to code 3dd5qas4". It is empty if that is unknown. */
+  readonly onProgress?: (count: number, extent: string) => void;
   /** No further request starts after this time. */
   readonly stopAfterMs?: number;
   readonly signal?: AbortSignal;
@@ -51,8 +52,9 @@ export async function blockLinks(
     all.unconfirmed.push(...(page.unconfirmed ?? []));
     all.kept += page.kept ?? 0;
     warnings.push(...(page.warnings ?? []));
-    onProgress?.(all.codes.length);
     cursor = page.nextCursor;
+    // The links of a host are found in the order of their codes.
+    onProgress?.(all.codes.length, scan.kind === 'host' && cursor !== undefined ? ` up to code ${cursor}` : '');
     const isComplete = cursor === undefined;
     if (!isComplete && Date.now() < endMs) continue;
     const { value = scan.value, domains = [] } = page;

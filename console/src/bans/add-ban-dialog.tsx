@@ -75,7 +75,8 @@ interface ReviewProps {
 }
 
 function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: ReviewProps): VNode {
-  const [done, setDone] = useState(0);
+  const [done, setDone] = useState('');
+  const onProgress = (found: number, extent: string): void => setDone(`${plural(found, 'link')}${extent}`);
   const nameOf = useOwnerNames();
   const name = ban.kind === 'host' ? ban.value : nameOf(related?.value ?? ban.value);
   const { spellings = [], uncovered = [] } = related ?? {};
@@ -87,7 +88,7 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
   const links = `${preview.data?.isComplete === false ? 'at least ' : ''}${plural(count, 'link')}`;
   const run = async (): Promise<void> => {
     const remaining = ((await addBan(api, ban, !blocks)).remainingAccess ?? []).map(({ message }) => message);
-    const { codes = [], warnings = [] } = blocks ? await blockLinks(api, { ...ban, onProgress: setDone }) : {};
+    const { codes = [], warnings = [] } = blocks ? await blockLinks(api, { ...ban, onProgress }) : {};
     const added = `Added the ban${codes.length > 0 ? `, and blocked ${plural(codes.length, 'link')}` : ''}`;
     const text =
       [added, ...warnings.slice(0, shownWarningsMax)].join('; ') +
@@ -124,9 +125,9 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
           </>
         )}
       </Previewed>
-      {done > 0 && (
+      {done !== '' && (
         <small role="status">
-          Blocked {plural(done, 'link')} so far. If this is interrupted, add the same ban again.
+          Blocked {done} so far. If this is interrupted, add the same ban again.
         </small>
       )}
     </Dialog>

@@ -2,6 +2,7 @@
 // Lifts a ban, and optionally reverts its blocks. A block with an unknown cause is reverted only if it is selected.
 import type { Api } from '@shortlink/client';
 import { blockLinks } from '@shortlink/client/block-links.ts';
+import type { BlockAll, BlockResult } from '@shortlink/client/block-links.ts';
 import { tryEach } from '@shortlink/client/each-item.ts';
 import { findBanScope } from '@shortlink/client/owners.ts';
 import type { VNode } from 'preact';
@@ -30,18 +31,22 @@ interface LiftProps {
 export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode {
   const [unblocks, setUnblocks] = useState(false);
   const [confirmed, setConfirmed] = useState<ReadonlySet<string>>(new Set());
+  const [found, setFound] = useState('');
+  const onProgress = (links: number, extent: string): void => setFound(`${plural(links, 'link')}${extent}`);
   const { kind, value } = ban;
   const scan = { kind, value, blocked: false, includeUnconfirmed: false };
   const scope = usePreview(async () => otherBans(ban, allBans));
   const spellings = scope.data ?? [];
-  const preview = usePreview(async (signal) => blockLinks(api, { ...scan, dryRun: true, asIfLifted: true, signal }));
+  const scanAll = async (options: Partial<BlockAll>): Promise<BlockResult> =>
+    blockLinks(api, { ...scan, ...options, onProgress }).finally(() => setFound(''));
+  const preview = usePreview(async (signal) => scanAll({ dryRun: true, asIfLifted: true, signal }));
   const run = async (): Promise<void> => {
     await api.deleteBan({ kind, value }).catch((error: unknown) => {
       // An earlier attempt may have failed after it lifted the ban.
       if (!hasStatus(error, 404)) throw error;
     });
     if (!unblocks) return showToast({ text: 'Lifted the ban' });
-    const { codes, unconfirmed } = await blockLinks(api, scan);
+    const { codes, unconfirmed } = await scanAll({});
     // A link that was blocked individually after the preview is no longer among these.
     const chosen = unconfirmed.filter(({ code }) => confirmed.has(code));
     const problems = await tryEach(
@@ -83,6 +88,7 @@ export function LiftBanDialog({ ban, allBans, name, onClose }: LiftProps): VNode
           </>
         )}
       </Previewed>
+      {found !== '' && <small role="status">Found {found} so far.</small>}
     </Dialog>
   );
 }

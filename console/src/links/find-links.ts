@@ -39,9 +39,14 @@ export function filterOf(params: URLSearchParams, domains: readonly Api.Domain[]
   };
 }
 
-/** Links that were found as unused say so, so that the node checks it again when they are changed. */
+/**
+ * Skips the empty pages of a node that has examined many links without a match. Links that were found as unused say so,
+ * so that the node checks it again when they are changed.
+ */
 export async function findLinks(search: Search, options?: { signal: AbortSignal }): Promise<Api.SearchPage> {
-  const page = await api.searchLinks(search, options);
+  let page = await api.searchLinks(search, options);
+  while (page.complete && page.links.length === 0 && page.nextCursor !== undefined)
+    page = await api.searchLinks({ ...search, cursor: page.nextCursor }, options);
   const { unusedSince } = page;
   return { ...page, links: page.links.map((link) => ({ ...link, unusedSince })) };
 }
@@ -50,7 +55,7 @@ export async function findLinks(search: Search, options?: { signal: AbortSignal 
  * Returns every match. A bulk action must not silently miss links, so an incomplete result is an error. Links that are
  * not known to be unused are no matches, which the list explains.
  */
-export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>): Promise<readonly Api.FoundLink[]> {
+export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>, onProgress?: (count: number) => void): Promise<readonly Api.FoundLink[]> {
   const links: Api.FoundLink[] = [];
   for await (const page of pagesOf(async (cursor) => findLinks({ ...filter, limit: pageMax, cursor }))) {
     if (page.truncated)
@@ -63,6 +68,7 @@ export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>
       );
     if (links.push(...page.links) > totalMax)
       throw new Error(`more than ${formatNumber(totalMax)} links match; narrow the filter`);
+    onProgress?.(links.length);
   }
   return links;
 }

@@ -90,7 +90,7 @@ export function LinksPage({ user }: { readonly user: Api.Session }): VNode {
                   range={query.range}
                   total={total}
                   hasUncountedPages={total === undefined && query.pager !== undefined}
-                  loadAll={async () => findAll(search)}
+                  loadAll={async (onProgress) => findAll(search, onProgress)}
                 >
                   {selection.links.length > 0 ? (
                     <BulkActions selection={selection} />

@@ -2,7 +2,7 @@
 // The selection of a list, which spans its pages, outlives the screen and edits of its links, and is cleared when the filters change.
 import type { Api } from '@shortlink/client';
 import type { ComponentChildren, VNode } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ShownLink } from '../link/link-actions.ts';
 import { statusOf } from '../link/link-state.ts';
 import { changedLink } from '../state/api.ts';
@@ -106,7 +106,7 @@ interface HeaderProps {
   readonly range: string;
   readonly total: number | undefined;
   readonly hasUncountedPages?: boolean;
-  readonly loadAll: () => Promise<readonly Link[]>;
+  readonly loadAll: (onProgress: (count: number) => void) => Promise<readonly Link[]>;
   /** The actions on the selection, or on the list if nothing is selected. */
   readonly children: ComponentChildren;
 }
@@ -114,6 +114,8 @@ interface HeaderProps {
 export function ListHeader({ selection, range, total = 0, hasUncountedPages, loadAll, children }: HeaderProps): VNode {
   const { links, page, has, isOnPage, set, clear } = selection;
   const isAll = page.length > 0 && page.every(has);
+  const [found, setFound] = useState<number>();
+  const selectAll = async (): Promise<void> => set(await loadAll(setFound).finally(() => setFound(undefined)), true);
   return (
     <div class="list-header">
       <input
@@ -125,10 +127,11 @@ export function ListHeader({ selection, range, total = 0, hasUncountedPages, loa
       />
       <span role="status">{links.length > 0 ? <strong>{formatNumber(links.length)} selected</strong> : range}</span>
       {isAll && (hasUncountedPages || (links.length < total && total < totalMax)) && (
-        <Button variant="quiet" onClick={async () => set(await loadAll(), true)}>
+        <Button variant="quiet" onClick={selectAll}>
           Select all {hasUncountedPages ? 'matches' : formatNumber(total)}
         </Button>
       )}
+      {found !== undefined && <small role="status">{formatNumber(found)} found so far</small>}
       {!links.every(isOnPage) && (
         <Button variant="quiet" label="Clear the selection" onClick={clear}>
           Clear

@@ -95,7 +95,7 @@ export function TrashPage(): VNode {
                   selection={selection}
                   range={query.range}
                   total={total}
-                  loadAll={async () => findAll(filter)}
+                  loadAll={async (onProgress) => findAll(filter, onProgress)}
                 >
                   {restorable.length > 0 && (
                     <RestoreButton

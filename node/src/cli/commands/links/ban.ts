@@ -235,7 +235,7 @@ async function lift(client: Methods, ban: Ban): Promise<boolean> {
 
 async function scan(client: Methods, io: Io, request: BlockAll): Promise<BlockResult> {
   const progress = longProgress(io);
-  const onProgress = (count: number): void => progress(`scanning links: ${count} found`, 0, 0);
+  const onProgress = (count: number, extent: string): void => progress(`scanning links: ${count} found${extent}`, 0, 0);
   try {
     return await blockLinks(client, { ...request, onProgress });
   } finally {

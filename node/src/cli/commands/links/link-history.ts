@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the history of a link and the trash, and restores links (`shortlink link history|restore|trash`).
 import { command } from '@shortlink/common/cli/command.ts';
+import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { limits } from '@shortlink/common/limits.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { codeArgument, codeOf } from '../../client/typed-codes.ts';
@@ -89,12 +91,13 @@ export const linkTrash = command({
   },
   run: async ({ flags, io }) => {
     const client = clientOf(apiOf(flags));
-    const page = await client.listTrash({
-      creatorId: flags['creator-id'],
-      includeRetained: flags['include-retained'],
-      limit: flags.limit,
-      cursor: flags.cursor,
-    });
+    const query = { creatorId: flags['creator-id'], includeRetained: flags['include-retained'], limit: flags.limit };
+    let page = await client.listTrash({ ...query, cursor: flags.cursor });
+    // A node examines a bounded part of the trash for each page, and that part may have only the links of others.
+    for (let pages = 1; page.links.length === 0 && page.nextCursor !== undefined; pages++) {
+      showProgress(io, `no links on ${counted(pages, 'page')}`, 0, 0);
+      page = await client.listTrash({ ...query, cursor: page.nextCursor }).finally(() => clearProgress(io));
+    }
     const nameOf = await actorNames(
       client,
       page.links.map(({ removedBy }) => removedBy),

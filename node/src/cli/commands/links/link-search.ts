@@ -10,6 +10,7 @@ import { limits } from '@shortlink/common/limits.ts';
 import { maxLabels } from '@shortlink/common/links/link-attributes.ts';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import type { LinkStatus } from '@shortlink/common/links/link-status.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { queryClientOf } from '../../client/api-client.ts';
 import { apiOf, clientFlags, teamFlags } from '../../client/client-flags.ts';
 import { timestampOf } from '../../client/typed-time.ts';
@@ -91,14 +92,16 @@ export const linkSearch = command({
     let last: SearchPage;
     let incomplete: SearchPage | undefined;
     let note: string | undefined;
-    do {
+    for (let pages = 1; ; pages++) {
       last = await client.searchLinks({ ...query, cursor });
       links.push(...last.links);
       cursor = last.nextCursor;
       if (last.complete) note ??= last.unusedCaveat;
       else incomplete = last;
-      if (flags.all) showProgress(io, `${links.length} links`, 0, 0);
-    } while (flags.all && cursor !== undefined);
+      // A node examines a bounded number of links for each page, so the first match can be on a later one.
+      if (cursor === undefined || (!flags.all && links.length > 0)) break;
+      showProgress(io, `${links.length} links on ${counted(pages, 'page')}`, 0, 0);
+    }
     clearProgress(io);
     const { complete, truncated, truncatedAt, unusedCaveat } = incomplete ?? { ...last, unusedCaveat: note };
     const result = { links, nextCursor: cursor, complete, truncated, truncatedAt, unusedCaveat };
