@@ -10,7 +10,7 @@ test.each([
   const blockMatchingLinks = vi.fn<Methods['blockMatchingLinks']>();
   blockMatchingLinks.mockResolvedValueOnce({ codes: [], nextCursor: 'm' }).mockResolvedValueOnce({ codes: ['x'] });
   const onProgress = vi.fn<(count: number, extent: string) => void>();
-  await blockLinks({ blockMatchingLinks } as unknown as Methods, { kind, value: 'a.example', onProgress });
+  await blockLinks({ blockMatchingLinks }, { kind, value: 'a.example', onProgress });
   expect(onProgress.mock.calls).toEqual([
     [0, extent],
     [1, ''],

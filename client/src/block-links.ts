@@ -35,7 +35,7 @@ export const banPreviewMs = 5000;
 const spreadMs = 2000;
 
 export async function blockLinks(
-  api: Methods,
+  api: Pick<Methods, 'blockMatchingLinks'>,
   { firstPage, onProgress, stopAfterMs = Infinity, signal, ...scan }: BlockAll,
 ): Promise<BlockResult> {
   const all = { codes: [] as string[], examples: [] as MatchingLink[], unconfirmed: [] as MatchingLink[], kept: 0 };

@@ -27,6 +27,7 @@ export const linkImporters: Readonly<Record<string, string>> = {
   'core/chunk/chunk-writer.ts': 'writes the tables that the columns share',
   'core/chunk/tail/chunk-tail.ts': 'reads those tables',
   'core/chunk/rows/describe-state-row.ts': 'tells merges which links are deleted or expired',
+  'engine/cold/read/sieved-page.ts': 'applies the sieve of a scan',
   'engine/cold/merge/erasure-schedule.ts': 'merges the chunks that contain a purged link',
   // Splits and merges of shards.
   'core/cluster/regions.ts': 'checks that a shard has room for generated codes',

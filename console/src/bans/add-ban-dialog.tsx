@@ -126,9 +126,7 @@ function ReviewDialog({ ban, firstPage, related, blocks, isFromPage, onClose }: 
         )}
       </Previewed>
       {done !== '' && (
-        <small role="status">
-          Blocked {done} so far. If this is interrupted, add the same ban again.
-        </small>
+        <small role="status">Blocked {done} so far. If this is interrupted, add the same ban again.</small>
       )}
     </Dialog>
   );

@@ -55,7 +55,10 @@ export async function findLinks(search: Search, options?: { signal: AbortSignal 
  * Returns every match. A bulk action must not silently miss links, so an incomplete result is an error. Links that are
  * not known to be unused are no matches, which the list explains.
  */
-export async function findAll(filter: ExportFilter & Pick<Search, 'unusedSince'>, onProgress?: (count: number) => void): Promise<readonly Api.FoundLink[]> {
+export async function findAll(
+  filter: ExportFilter & Pick<Search, 'unusedSince'>,
+  onProgress?: (count: number) => void,
+): Promise<readonly Api.FoundLink[]> {
   const links: Api.FoundLink[] = [];
   for await (const page of pagesOf(async (cursor) => findLinks({ ...filter, limit: pageMax, cursor }))) {
     if (page.truncated)

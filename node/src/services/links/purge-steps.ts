@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps of a purge by selection. A cursor is `OWNER/STEP.POSITION`, where the position is that within the step. The
 // search index only speeds up a purge by tag: if it is disabled or lacks links, the shards' links and trash are read instead.
-import { assert } from '@shortlink/common/assert.ts';
 import { keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { linkStatuses } from '@shortlink/common/links/link-status.ts';
 import type { OwnedId } from '../../core/links/rows/id-record.ts';
 import type { Link } from '../../core/links/rows/link.ts';
+import type { LinkSieve } from '../../core/statemachine/reads/base/cold-overlay.ts';
 import type { Timers } from '../../ports/clock.ts';
 import { remainingMs } from '../../ports/deadline.ts';
 import type { LinkFilter } from '../../ports/search-index.ts';
@@ -17,6 +17,7 @@ import { eraseOwnerReports } from '../analytics/shared-reports/storage/report-re
 import { toBase64Url } from '../shared/base64url.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfKey } from '../shared/find-shard.ts';
+import { readLinkRange } from '../shared/link-range.ts';
 import { asServiceError } from '../shared/result-errors.ts';
 import type { AliasDependencies } from './aliases/affected-aliases.ts';
 import { unscannedError } from './external-ids/id-claims.ts';
@@ -131,7 +132,7 @@ function linkSources(context: PurgeContext, selection: PurgeSelection, options: 
     return { search: async () => linksWithId(context, { creatorId, externalId }, options) };
   const scans: Steps = {
     links: async (cursor) => {
-      if (creatorId === undefined) return retryMoved(async () => linksAfter(context, cursor ?? '', options));
+      if (creatorId === undefined) return retryMoved(async () => linksAfter(context, cursor ?? '', selection, options));
       const page = await listAcrossShards(context, { creatorId, limit: pageLinks, cursor }, reading);
       return { links: page.links, position: page.cursor };
     },
@@ -159,16 +160,26 @@ async function linksWithId(context: PurgeContext, id: OwnedId, options: CallOpti
 }
 
 /** Reads the live links of all owners. The position is a code, so it stays valid when shards split or merge. */
-async function linksAfter({ shards }: PurgeContext, after: string, options: CallOptions): Promise<StepResult> {
+async function linksAfter(
+  { shards }: PurgeContext,
+  after: string,
+  selection: PurgeSelection,
+  options: CallOptions,
+): Promise<StepResult> {
+  const sieve = sieveOf(selection);
   const map = currentMap(shards);
   const first = shardOfKey(map, keyAfter(utf8(after)));
   for (const { id } of map.shards.slice(map.shards.findIndex((shard) => shard.id === first))) {
-    const [page] = await shards.read(id, [{ type: 'linkRange', after, limit: pageLinks }], linearizable(options));
-    assert(page?.kind === 'linkRange', 'a range read returns a range');
+    const page = await readLinkRange(shards, { shard: id, after, sieve }, linearizable(options));
     const position = page.next ?? page.links.at(-1)?.code;
     if (position !== undefined) return { links: page.links, position };
   }
   return {};
+}
+
+function sieveOf({ tag, externalId }: PurgeSelection): LinkSieve | undefined {
+  if (tag !== undefined) return { kind: 'tag', values: [tag] };
+  return externalId === undefined ? undefined : { kind: 'recorded', values: [] };
 }
 
 function finalSteps(context: PurgeContext, selection: PurgeSelection, options: CallOptions): Steps {

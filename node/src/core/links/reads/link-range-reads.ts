@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Specifies the read of all links of a shard in code order, from RocksDB and chunks.
+// Specifies the reads of all links of a shard in code order, from RocksDB and chunks.
 import { fromUtf8, keyAfter } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { ReadSpec, ResultSpec } from '../../statemachine/reads/base/read-spec.ts';
@@ -7,9 +7,15 @@ import type { ReadOpOf, ReadResultOf, RemovedCode } from '../../statemachine/rea
 import { scanRows } from '../../statemachine/reads/base/tiers.ts';
 import { linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
 import { readList, readOptional, readPositive, writeList, writeOptional } from '../../statemachine/rows/wire-fields.ts';
+import type { HotPage, HotScan } from '../../statemachine/state/generations.ts';
+import type { StateRow } from '../../statemachine/state/state-reader.ts';
 import { decodeLinkRow, expiredUrlOf, isExpired } from '../rows/link-row.ts';
 import { readDeadReason, readLink, writeDeadReason, writeLink } from '../rows/link.ts';
 import type { Link } from '../rows/link.ts';
+import { readSieve, rowTest, writeSieve } from './link-sieve.ts';
+
+/** The work budget of a read with a sieve, for the chunks and for RocksDB each. */
+const examinedRowsMax = 5000;
 
 export const linkRangeRead: ReadSpec<ReadOpOf<'linkRange'>> = {
   number: 10,
@@ -17,32 +23,57 @@ export const linkRangeRead: ReadSpec<ReadOpOf<'linkRange'>> = {
   read: (reader) => ({ type: 'linkRange', after: reader.text(), limit: readPositive(reader, 'limit') }),
   revealedLink: () => 'any',
   execute({ after, limit }, tiers, { state }) {
-    const { rows, more } = scanRows(tiers, namespaces.link, {
-      gte: keyAfter(linkSuffix(after)),
-      lt: undefined,
-      limit: Math.min(limit, limits.rangePageMaxRows),
-      maxBytes: limits.rangePageMaxBytes,
-    });
-    const [links, removed]: [Link[], RemovedCode[]] = [[], []];
-    for (const { key, value } of rows) {
-      const code = fromUtf8(key);
-      const row = decodeLinkRow(code, value);
-      if (row.kind === 'dead') {
-        const { reason, timeMs, expiredUrl } = row.dead;
-        removed.push({ code, reason, timeMs, expiredUrl });
-      } else if (isExpired(row.link, state.timeMs))
-        removed.push({
-          code,
-          reason: 'expired',
-          timeMs: row.link.expiresAtMs ?? 0,
-          expiredUrl: expiredUrlOf(row.link),
-        });
-      else links.push(row.link);
-    }
-    const last = more ? rows.at(-1) : undefined;
-    return { kind: 'linkRange', links, removed, next: last && fromUtf8(last.key) };
+    const scan = scanAfter(after, Math.min(limit, limits.rangePageMaxRows));
+    return rangeOf(scanRows(tiers, namespaces.link, scan), state.timeMs);
   },
 };
+
+export const sievedLinksRead: ReadSpec<ReadOpOf<'sievedLinks'>> = {
+  number: 83,
+  write: (writer, { after, limit, sieve }) => writeSieve(writer.text(after).varint(limit), sieve),
+  read: (reader) => ({
+    type: 'sievedLinks',
+    after: reader.text(),
+    limit: readPositive(reader, 'limit'),
+    sieve: readSieve(reader),
+  }),
+  revealedLink: () => 'any',
+  execute({ after, limit, sieve }, tiers, { state }) {
+    const page = scanRows(tiers, namespaces.link, scanAfter(after, examinedRowsMax), { sieve, matchesMax: limit });
+    const passes = rowTest(sieve);
+    const rows: StateRow[] = [];
+    for (const row of page.rows) {
+      if (rows.length === limit) return rangeOf({ rows, more: true }, state.timeMs);
+      if (passes(row)) rows.push(row);
+    }
+    return { ...rangeOf({ rows, more: false }, state.timeMs), next: nextOf(page) };
+  },
+};
+
+function scanAfter(after: string, limit: number): HotScan {
+  return { gte: keyAfter(linkSuffix(after)), lt: undefined, limit, maxBytes: limits.rangePageMaxBytes };
+}
+
+function nextOf({ rows, more }: HotPage): string | undefined {
+  const last = more ? rows.at(-1) : undefined;
+  return last && fromUtf8(last.key);
+}
+
+function rangeOf(page: HotPage, nowMs: number): ReadResultOf<'linkRange'> {
+  const links: Link[] = [];
+  const removed: RemovedCode[] = [];
+  for (const { key, value } of page.rows) {
+    const code = fromUtf8(key);
+    const row = decodeLinkRow(code, value);
+    if (row.kind === 'dead') {
+      const { reason, timeMs, expiredUrl } = row.dead;
+      removed.push({ code, reason, timeMs, expiredUrl });
+    } else if (isExpired(row.link, nowMs))
+      removed.push({ code, reason: 'expired', timeMs: row.link.expiresAtMs ?? 0, expiredUrl: expiredUrlOf(row.link) });
+    else links.push(row.link);
+  }
+  return { kind: 'linkRange', links, removed, next: nextOf(page) };
+}
 
 export const linkRangeResult: ResultSpec<ReadResultOf<'linkRange'>> = {
   number: 13,

@@ -2,7 +2,7 @@
 // Lists all reads and results. To add one, declare its type in `reads.ts`, write its `ReadSpec`, and add a line here.
 import { assert } from '@shortlink/common/assert.ts';
 import { linkHistoryRead, linkHistoryResult, trashRead, trashResult } from '../../links/reads/history-reads.ts';
-import { linkRangeRead, linkRangeResult } from '../../links/reads/link-range-reads.ts';
+import { linkRangeRead, linkRangeResult, sievedLinksRead } from '../../links/reads/link-range-reads.ts';
 import {
   goneResult,
   linkBlockRead,
@@ -44,6 +44,7 @@ const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   linksByTime: linksByTimeRead,
   newestLinks: newestLinksRead,
   linkRange: linkRangeRead,
+  sievedLinks: sievedLinksRead,
   kvGet: kvGetRead,
   kvRange: kvRangeRead,
   record: recordRead,

@@ -279,6 +279,12 @@ export const readOp: fc.Arbitrary<ReadOp> = fc.oneof(
   fc.record({ type: fc.constant('links' as const), creatorId: text, afterRevision: revision, limit: positive }),
   fc.record({ type: fc.constant('newestLinks' as const), creatorId: text, before: bytes(0, 30), limit: positive }),
   fc.record({ type: fc.constant('linkRange' as const), after: code, limit: positive }),
+  fc.record({
+    type: fc.constant('sievedLinks' as const),
+    after: code,
+    limit: positive,
+    sieve: fc.record({ kind: fc.constantFrom('host', 'domain', 'tag', 'recorded'), values: fc.array(text) }),
+  }),
   fc.record({ type: fc.constant('kvGet' as const), key: bytes(0, 30) }),
   fc.record({ type: fc.constant('lifecycle' as const), knownVersion: number }),
   fc.record({ type: fc.constant('changes' as const), after: orUndefined(number), withOwners: fc.boolean() }),

@@ -19,6 +19,7 @@ import type { KvReader } from '../../../ports/kv-engine.ts';
 import { ObjectMissingError } from '../object-store/object-source.ts';
 import type { ChunkLibrary } from './chunk-library.ts';
 import { ChunkSets, chunkSetVersionOf } from './chunk-sets.ts';
+import { sievedPage } from './sieved-page.ts';
 
 type KeyNeed = Extract<ColdNeed, { readonly kind: 'row' | 'free' }>;
 /** Looks up keys in one chunk. Returns one result per key; undefined means that the next run must be searched. */
@@ -137,7 +138,9 @@ export class ColdService implements ColdTier, TailSharing {
     return values;
   }
 
-  async #page(runs: readonly ChunkRun[], { namespace, scan }: PageNeed): Promise<HotPage> {
+  async #page(runs: readonly ChunkRun[], { namespace, scan, sifting }: PageNeed): Promise<HotPage> {
+    if (sifting !== undefined)
+      return sievedPage(async (step) => this.#page(runs, { kind: 'page', namespace, scan: step }), scan, sifting);
     const pages: HotPage[] = [];
     let rest = scan;
     for (const run of runs.toReversed()) {

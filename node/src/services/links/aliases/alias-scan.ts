@@ -3,7 +3,6 @@
 // restored cluster, whose shards may differ in age. The node that leads the first shard reads all links once, and stores
 // its position. Writing a record twice is harmless, so the leader may change at any time. The same pass records external
 // IDs, which a restore can also leave without records.
-import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { readWithin } from '../../../ports/deadline.ts';
 import { newRecordStore, unlessChanged } from '../../records/records.ts';
@@ -14,6 +13,7 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
 import type { JobTools } from '../../shared/leader-jobs.ts';
+import { readLinkRange } from '../../shared/link-range.ts';
 import { recordExternalIds } from '../external-ids/id-claims.ts';
 import { recordAliases } from './alias-records.ts';
 
@@ -22,10 +22,10 @@ const settleMs = 60_000;
 const roundIntervalMs = 1000;
 /** How often the other nodes check whether they have become the leader. */
 const followerIntervalMs = 10_000;
-/** These limit the scan to 50,000 links per second. */
-const linksPerPage = 1000;
+/** Limits the scan to 50,000 links per second, or five times as many if the shards apply the sieve. */
 const pagesPerRound = 50;
 const timeoutMs = 30_000;
+const sieve = { kind: 'recorded', values: [] } as const;
 
 export class AliasScan {
   readonly #tools: ServiceDependencies & JobTools;
@@ -88,8 +88,7 @@ export class AliasScan {
       if (end !== undefined && compareBytes(end, keyAfter(utf8(after))) <= 0) continue;
       for (;;) {
         const options = readWithin(clock, timeoutMs);
-        const [page] = await shards.read(id, [{ type: 'linkRange', after, limit: linksPerPage }], options);
-        assert(page?.kind === 'linkRange', 'a range read returns a range');
+        const page = await readLinkRange(shards, { shard: id, after, sieve }, options);
         const removedCodes = page.removed.map(({ code }) => code);
         const histories = await readStates(this.#tools, removedCodes, options);
         const removed = [...histories.values()].flatMap((states) => states.slice(0, 1));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Blocks or unblocks the links that match a ban. Those of a host are found by reading all links, and those of an owner
+// Blocks or unblocks the links that match a ban. Those of a host are found by a scan of all links, and those of an owner
 // through the creator index (`owned-links.ts`). Each block records the ban as its cause, so that lifting the ban reverts
 // only its own blocks. A block that has no cause, or that an earlier ban left behind, is reported for confirmation instead.
 import { compareUtf8 } from '@shortlink/common/bytes.ts';
@@ -113,8 +113,9 @@ async function findMatches(context: CreateContext, scan: Scan, call: WriteOption
       cursor = next;
     }
   }
+  const sieve = scan.kind === 'host' ? { kind: scan.kind, values: [scan.value] } : undefined;
   for (let pages = 1; ; pages++) {
-    const { entries, next } = await exportPage(context, cursor, call);
+    const { entries, next } = await exportPage(context, cursor, call, sieve);
     const found = matchesIn(entries);
     const matches = found.slice(0, matchesPerRequest);
     const nextCursor = found.length > matches.length ? matches.at(-1)?.code : next;

@@ -25,6 +25,9 @@ test('a large cluster is counted only with a complete search index', { tags: ['s
   const batch = Array.from({ length: 1000 }, () => ({ url }));
   for (let i = 0; i < 27; i++) await links.createBatch(batch, call);
   const dependencies = fakeDependencies(shards);
+  expect(await countDomainLinks(dependencies, 'a.example', call)).toBe(1);
+  // Without sieves, a scan covers fewer codes.
+  shards.level = 12;
   for (const search of [undefined, memorySearch(dependencies, 100)])
     expect(await countDomainLinks({ ...dependencies, search }, 'b.example', call)).toBeUndefined();
   const indexed = { ...dependencies, search: memorySearch(dependencies, 100_000) };

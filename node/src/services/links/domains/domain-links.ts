@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out which links a change of a domain affects. A domain's links are spread over all shards, so a small
 // cluster is scanned, and a large one is searched.
-import { assert } from '@shortlink/common/assert.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
 import { liveStatuses } from '@shortlink/common/links/link-status.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
+import type { LinkSieve } from '../../../core/statemachine/reads/base/cold-overlay.ts';
 import type { ReadResultOf, RemovedCode } from '../../../core/statemachine/reads/base/reads.ts';
 import { shortened } from '../../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
+import { readLinkRange } from '../../shared/link-range.ts';
 import { hostMatcher } from '../fields/host-lists.ts';
 import type { SearchService } from '../search/search.ts';
 
@@ -22,7 +23,8 @@ export interface DomainDependencies extends ServiceDependencies {
 
 type LinkRange = ReadResultOf<'linkRange'>;
 
-const scanMaxCodes = 25_000;
+/** Each page covers at least 1,000 codes, and up to five times as many if the shard applies the sieve. */
+const scanMaxPages = 25;
 
 /**
  * Counts the links of a domain that are neither deleted nor expired. It uses at most half of the remaining time, and
@@ -57,7 +59,8 @@ export async function linksPointingTo(
   };
   let complete = false;
   try {
-    complete = await retryMoved(async () => scan(shards, ({ links, removed }) => add([...links, ...removed]), options));
+    const addRange = ({ links, removed }: LinkRange): void => add([...links, ...removed]);
+    complete = await retryMoved(async () => scan(shards, { kind: 'host', values: hosts }, addRange, options));
     if (!complete && search !== undefined) {
       const filter = { statuses: [...liveStatuses, 'expired'], limit: limits.listMaxLinks } as const;
       const pages = await Promise.all(hosts.map(async (text) => search.links({ ...filter, text }, options)));
@@ -78,22 +81,26 @@ async function count(shards: Shards, domain: string, options: CallOptions): Prom
   const add = (range: LinkRange): void => {
     links += range.links.filter(isInDomain).length;
   };
-  return (await scan(shards, add, options)) ? links : undefined;
+  return (await scan(shards, { kind: 'domain', values: [domain] }, add, options)) ? links : undefined;
 }
 
 /** Returns false if it stopped early, because the cluster has too many codes. */
-async function scan(shards: Shards, onRange: (range: LinkRange) => void, options: CallOptions): Promise<boolean> {
+async function scan(
+  shards: Shards,
+  sieve: LinkSieve,
+  onRange: (range: LinkRange) => void,
+  options: CallOptions,
+): Promise<boolean> {
   const reading = { ...options, consistency: 'linearizable' } as const;
-  let scanned = 0;
+  let pages = 0;
   for (const { id } of currentMap(shards).shards) {
     let after: string | undefined = '';
     while (after !== undefined) {
-      if (scanned > scanMaxCodes) return false;
-      const [range] = await shards.read(id, [{ type: 'linkRange', after, limit: limits.batchMaxLinks }], reading);
-      assert(range?.kind === 'linkRange', 'a range read returns a range');
+      if (pages > scanMaxPages) return false;
+      const range: LinkRange = await readLinkRange(shards, { shard: id, after, sieve }, reading);
       onRange(range);
-      scanned += range.links.length + range.removed.length;
       after = range.next;
+      pages += after === undefined ? (range.links.length + range.removed.length) / limits.batchMaxLinks : 1;
     }
   }
   return true;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a link matches a ban or the blocklist. Redirects, the API, exports and the scan that blocks links all use
 // this test, so they agree on which links are stopped.
-import { hostNameOf } from '@shortlink/common/links/host-names.ts';
+import { hostNameOf, hostnameOf } from '@shortlink/common/links/host-names.ts';
 import type { Ban, ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import type { BannableLink } from '../../../core/links/reads/resolution.ts';
 import type { Blocklist } from '../blocklist/blocklist.ts';
-import { hostMatcher, hostnameOf } from './host-lists.ts';
+import { hostMatcher } from './host-lists.ts';
 
 /** Returns the destination by which a link matches, which is its own URL if its owner is banned. */
 export type BanMatcher = (link: BannableLink) => string | undefined;

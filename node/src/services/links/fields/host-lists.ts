@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Matches the host of a URL against `links.allowedDestinations` and `links.blockedDestinations`. Patterns and hosts are
 // compared in canonical form, so that no other spelling of a host escapes a list.
-import { hostNameOf } from '@shortlink/common/links/host-names.ts';
+import { hostNameOf, hostnameOf } from '@shortlink/common/links/host-names.ts';
 import { canonicalPattern, matchesPattern } from '@shortlink/common/links/host-patterns.ts';
 import type { Blocklist } from '../blocklist/blocklist.ts';
 
@@ -56,9 +56,4 @@ export function hostMatcher(patterns: readonly string[], blocklist?: Blocklist):
   if (patterns.length === 0 && blocklist === undefined) return () => false;
   const hosts = new HostLists({ allowed: [], blocked: patterns, blocklist });
   return (url) => url !== undefined && hosts.rejection(hostnameOf(url)) !== undefined;
-}
-
-/** Redirects call this, so the usual form of a URL is not parsed. */
-export function hostnameOf(url: string): string {
-  return /^https?:\/\/([a-z][a-z\d.-]*\.[a-z]+)\//.exec(url)?.[1] ?? URL.parse(url)?.hostname ?? '';
 }

@@ -2,7 +2,6 @@
 // Exports all links and tombstones in code order, with their history. The cursor is a link code, so it stays valid when
 // shards split or merge. However, such a cursor could reveal the codes of other creators. An export that is restricted
 // to one creator therefore pages through that creator's link list and trash instead.
-import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, compareUtf8, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { defaultDomain, findDomain, splitCode } from '@shortlink/common/links/domains.ts';
@@ -11,11 +10,13 @@ import { isRemoval } from '../../../core/links/rows/link-history.ts';
 import type { LinkVersion } from '../../../core/links/rows/link-history.ts';
 import { expiredUrlOf } from '../../../core/links/rows/link-row.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
+import type { LinkSieve } from '../../../core/statemachine/reads/base/cold-overlay.ts';
 import type { ReadResultOf, RemovedCode } from '../../../core/statemachine/reads/base/reads.ts';
 import type { CallOptions, ReadOptions, Shards } from '../../../ports/shards.ts';
 import { boundedName } from '../../shared/bounded-name.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../../shared/find-shard.ts';
+import { readLinkRange } from '../../shared/link-range.ts';
 import type { OwnerRestriction } from '../fields/link-fields.ts';
 import { ownerFilter } from '../fields/owner-filter.ts';
 import { listAcrossShards } from '../link-pages.ts';
@@ -47,10 +48,12 @@ const undeletedStatuses = linkStatuses.filter((status) => status !== 'deleted');
 /** Distinguishes the cursors of a filtered list from those of a search. */
 const listPrefix = 'list.';
 
+/** A sieve only saves work, so the page may also have links that fail it. It can then be empty before the last. */
 export async function exportPage(
   dependencies: CreateContext,
   cursor: string,
   { deadlineMs, ifCreator }: CallOptions & OwnerRestriction,
+  sieve?: LinkSieve,
 ): Promise<ExportPage> {
   const { shards } = dependencies;
   const reading = { deadlineMs, consistency: 'linearizable' } as const;
@@ -60,13 +63,13 @@ export async function exportPage(
   return retryMoved(async () => {
     const remaining = currentMap(shards).shards.filter(({ end }) => end === undefined || compareBytes(end, start) > 0);
     for (const { id, end } of remaining) {
-      const [range] = await shards.read(id, [{ type: 'linkRange', after, limit: limits.batchMaxLinks }], reading);
-      assert(range?.kind === 'linkRange', 'a range read returns a range');
+      const range = await readLinkRange(shards, { shard: id, after, sieve }, reading);
       const all = entriesOf(range);
-      if (all.length === 0) continue;
+      if (all.length === 0 && range.next === undefined) continue;
       const entries = await withHistory(shards, all, reading);
-      const isLast = range.next === undefined && end === undefined && entries.length === all.length;
-      return { entries, next: isLast ? undefined : entries.at(-1)?.code };
+      const last = entries.at(-1)?.code;
+      if (entries.length < all.length) return { entries, next: last };
+      return { entries, next: range.next ?? (end === undefined ? undefined : last) };
     }
     return { entries: [], next: undefined };
   });
@@ -139,7 +142,9 @@ export async function exportMatches(
     undeletedStatuses.every((status) => statuses.includes(status)) &&
     Object.values(others).every((value) => value === undefined);
   if (isListable) {
-    const page = await exportPage(dependencies, cursor.slice(listPrefix.length), { deadlineMs, ifCreator: creatorId });
+    const sieve = domain === undefined ? undefined : ({ kind: 'domain', values: [domain] } as const);
+    const after = cursor.slice(listPrefix.length);
+    const page = await exportPage(dependencies, after, { deadlineMs, ifCreator: creatorId }, sieve);
     const entries = page.entries
       .filter(({ code }) => domain === undefined || (splitCode(code).domain ?? defaultDomain) === domain)
       .filter(({ removal }) => removal === undefined || statuses.includes(removal.reason));

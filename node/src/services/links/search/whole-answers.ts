@@ -2,13 +2,13 @@
 // Decides where the answer to a query comes from. The search index answers first. If it lacks links, the shards answer
 // instead: through the creator index for one owner (owner-pages.ts and owner-totals.ts), and by a scan of all links for
 // an export. Other queries across all owners keep the index's answer, which says that it is incomplete.
-import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, compareUtf8, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { SearchHit } from '../../../ports/search-index.ts';
 import { boundedName } from '../../shared/bounded-name.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
+import { readLinkRange } from '../../shared/link-range.ts';
 import { newestFirstLevel } from '../creator-places.ts';
 import { hitOf, orderOf } from './hit-order.ts';
 import type { IndexResponse } from './index-messages.ts';
@@ -104,15 +104,12 @@ async function scanPage(query: ShardQuery, position: ScanPosition, limit: number
   const start = keyAfter(utf8(after));
   const order = orderOf(request);
   const { floor } = position;
+  const { tags = [] } = request.filter;
+  const sieve = tags.length === 0 ? undefined : ({ kind: 'tag', values: tags } as const);
   return retryMoved(async () => {
     const { shards } = currentMap(source.shards);
     for (const { id, end } of shards.filter((shard) => shard.end === undefined || compareBytes(shard.end, start) > 0)) {
-      const [range] = await source.shards.read(
-        id,
-        [{ type: 'linkRange', after, limit: limits.batchMaxLinks }],
-        options,
-      );
-      assert(range?.kind === 'linkRange', 'a range read returns a range');
+      const range = await readLinkRange(source.shards, { shard: id, after, sieve }, options);
       const { statuses } = removedOnly(request.filter);
       const removed = range.removed.filter(({ reason }) => statuses.includes(reason)).map(({ code }) => code);
       const links = [

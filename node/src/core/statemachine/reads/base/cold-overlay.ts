@@ -1,14 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 import { toHex } from '@shortlink/common/bytes.ts';
 import type { Namespace } from '../../rows/keys.ts';
+import { latin1 } from '../../rows/point-id.ts';
 import type { HotPage, HotScan } from '../../state/generations.ts';
+
+/**
+ * Passes the links that have one of `values` as the host pattern of a destination, as their domain, or as a tag.
+ * `recorded` has no values, and passes the links that need a record: aliases, and those with an external ID.
+ */
+export interface LinkSieve {
+  readonly kind: 'host' | 'domain' | 'tag' | 'recorded';
+  readonly values: readonly string[];
+}
+
+/** Lets a forward scan of links omit the rows that fail a sieve, and end once it has `matchesMax` others. */
+export interface Sifting {
+  readonly sieve: LinkSieve;
+  readonly matchesMax: number;
+}
 
 /** A lookup that must be served from chunks. */
 export type ColdNeed =
   | { readonly kind: 'row'; readonly namespace: Namespace; readonly suffix: Uint8Array }
   /** Checks whether a key is definitely absent from all chunks. It reads a block only in place of a filter. */
   | { readonly kind: 'free'; readonly namespace: Namespace; readonly suffix: Uint8Array }
-  | { readonly kind: 'page'; readonly namespace: Namespace; readonly scan: HotScan }
+  | {
+      readonly kind: 'page';
+      readonly namespace: Namespace;
+      readonly scan: HotScan;
+      readonly sifting?: Sifting | undefined;
+    }
   /** Samples how a namespace's bytes are distributed over its keys. Reads never need this. */
   | { readonly kind: 'sample'; readonly namespace: Namespace; readonly everyBytes: number };
 
@@ -48,8 +69,8 @@ export class ColdOverlay {
   }
 
   /** Returns a page, or undefined if the lookup is still pending. */
-  page(namespace: Namespace, scan: HotScan): HotPage | undefined {
-    const found = this.#find({ kind: 'page', namespace, scan });
+  page(namespace: Namespace, scan: HotScan, sifting?: Sifting): HotPage | undefined {
+    const found = this.#find({ kind: 'page', namespace, scan, sifting });
     return found?.kind === 'page' ? found.page : undefined;
   }
 
@@ -77,8 +98,9 @@ export class ColdOverlay {
 
 function nameOf(need: ColdNeed): string {
   if (need.kind === 'sample') return `sample ${need.namespace}`;
-  if (need.kind !== 'page') return `${need.kind} ${need.namespace} ${toHex(need.suffix)}`;
+  if (need.kind !== 'page') return `${need.kind} ${need.namespace} ${latin1(need.suffix)}`;
   const { gte, lt, reverse, limit, maxBytes } = need.scan;
   const end = lt === undefined ? '' : toHex(lt);
-  return `${need.namespace} ${toHex(gte)}-${end} ${reverse === true ? 'down' : 'up'} ${limit} ${maxBytes}`;
+  const size = `${limit} ${maxBytes} ${JSON.stringify(need.sifting)}`;
+  return `${need.namespace} ${toHex(gte)}-${end} ${reverse === true ? 'down' : 'up'} ${size}`;
 }

@@ -11,6 +11,7 @@ import type { RecordRow } from '../../rows/record-row.ts';
 import type { StreamHead } from '../../rows/stream-head.ts';
 import type { ShardState } from '../../state/shard-state.ts';
 import type { ChangedPoint, Changes } from './change-log.ts';
+import type { LinkSieve } from './cold-overlay.ts';
 import type { EventsRead, EventsResult } from './event-page.ts';
 
 /** The stream messages of one append. `number` is the number of the first message. */
@@ -39,6 +40,11 @@ export type ReadOp =
   | { readonly type: 'newestLinks'; readonly creatorId: string; readonly before: Uint8Array; readonly limit: number }
   /** Links in code order, starting after the code `after`; '' starts at the first. */
   | { readonly type: 'linkRange'; readonly after: string; readonly limit: number }
+  /**
+   * Like `linkRange`, but returns only the rows that pass the sieve. It examines a bounded number of rows, so a page
+   * before the last may be empty. Requires feature level 13.
+   */
+  | { readonly type: 'sievedLinks'; readonly after: string; readonly limit: number; readonly sieve: LinkSieve }
   | { readonly type: 'linkHistory'; readonly code: string }
   /** Like `link`, but the result for a removed link also has the fields that aliases depend on. */
   | { readonly type: 'linkVisit'; readonly code: string }

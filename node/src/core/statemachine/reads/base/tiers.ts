@@ -3,7 +3,7 @@
 import type { Namespace } from '../../rows/keys.ts';
 import { hotGet, hotGetMany, hotScan, mergePages, scanUpTo } from '../../state/generations.ts';
 import type { HotPage, HotScan, HotTier } from '../../state/generations.ts';
-import type { ColdOverlay } from './cold-overlay.ts';
+import type { ColdOverlay, Sifting } from './cold-overlay.ts';
 
 /** All tiers of a shard as readers see them. A row in the hot tier is newer than the same row in any chunk. */
 export interface Tiers extends HotTier {
@@ -31,15 +31,20 @@ export function getRows(
 
 /**
  * Returns one page of the merged view. While the cold lookup is pending, the page is empty, because the hot rows alone
- * would be incomplete.
+ * would be incomplete. With `sifting`, the page may lack rows that fail the sieve.
  */
-export function scanRows(tiers: Tiers, namespace: Namespace, scan: HotScan): HotPage {
-  return scanKnownRows(tiers, namespace, scan) ?? emptyPage;
+export function scanRows(tiers: Tiers, namespace: Namespace, scan: HotScan, sifting?: Sifting): HotPage {
+  return scanKnownRows(tiers, namespace, scan, sifting) ?? emptyPage;
 }
 
 /** Like `scanRows`, but returns undefined while the cold lookup is pending. */
-export function scanKnownRows(tiers: Tiers, namespace: Namespace, scan: HotScan): HotPage | undefined {
+export function scanKnownRows(
+  tiers: Tiers,
+  namespace: Namespace,
+  scan: HotScan,
+  sifting?: Sifting,
+): HotPage | undefined {
   if (tiers.cold === undefined) return hotScan(tiers, namespace, scan);
-  const cold = tiers.cold.page(namespace, scan);
+  const cold = tiers.cold.page(namespace, scan, sifting);
   return cold && mergePages([hotScan(tiers, namespace, scanUpTo(cold, scan)), cold], scan);
 }
