@@ -3,12 +3,14 @@
 // histories" in docs/testing.md.
 import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { afterAll, expect, test } from 'vitest';
+import { normalized } from './testing/histories/compare-releases.ts';
 import { requiredRoutes } from './testing/histories/coverage.ts';
 import { startIdentityProvider } from './testing/histories/drivers/identity-provider.ts';
 import { InProcess } from './testing/histories/drivers/in-process.ts';
 import { History, shrink } from './testing/histories/history.ts';
 import type { Outcome, Plan } from './testing/histories/history.ts';
 import { regressions, riskyHistories } from './testing/histories/past-faults.ts';
+import { readEventPages } from './testing/histories/reads.ts';
 import { fullTierSeeds } from './testing/histories/seeds.ts';
 import { tours } from './testing/histories/tours.ts';
 
@@ -63,3 +65,23 @@ test.for(regressions)('the guarantees hold in: %s', async (text) => {
 
 test.for([1, 2, 3, 4])('the guarantees hold with seed %i', { timeout }, checkSeed);
 test.for(fullTierSeeds(300))('the guarantees hold with the further seed %i', { tags: ['slow'] }, checkSeed);
+
+/** A row for each event is the form that the last release writes. */
+async function compareEventForms(plan: Plan): Promise<void> {
+  await using rows = new History(await InProcess.start(provider, newestLevel, { recordsRuns: false }));
+  await using runs = new History(await InProcess.start(provider));
+  await rows.run(plan);
+  await runs.run(rows.text);
+  const eventsOf = async ({ world }: History) => normalized(world, await readEventPages(world)).map(({ body }) => body);
+  const expected = await eventsOf(rows);
+  expect(JSON.stringify(expected)).toContain('link.created');
+  expect(await eventsOf(runs), `after: ${rows.text}`).toEqual(expected);
+}
+
+const eventTours = tours.filter(({ name }) => /^(?:moves|erasure) through the API$/.test(name));
+test.for(eventTours)('event runs give the same events as rows in the tour of $name (EV-I3)', async ({ text }) =>
+  compareEventForms(text),
+);
+test.for(fullTierSeeds(30))('event runs give the same events as rows with seed %i', { tags: ['slow'] }, async (seed) =>
+  compareEventForms({ seed, length: 40, omitted: ['disableDuringRequest'] }),
+);

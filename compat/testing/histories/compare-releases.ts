@@ -99,7 +99,7 @@ function comparable(plan: Plan, { level }: Build): Plan {
 }
 
 /** Removes prose, and replaces the values that differ in each run. The IDs of people are derived, so they stay. */
-function normalized(world: World, results: readonly Result[]): readonly Result[] {
+export function normalized(world: World, results: readonly Result[]): readonly Result[] {
   const stableText = (original: string): string => {
     let text = original
       .replaceAll(world.connection.directory, '(directory)')

@@ -24,3 +24,16 @@ test('a missing event hides neither a change of a later one nor their order', ()
   ]);
   expect(differencesOf(before, log(['c', 'ann'], ['b', 'ann']))).toContain('list(root) events[].subject: "b" → "c"');
 });
+
+test('an event may gain its owner, but no field that a purge has erased', () => {
+  const log = (fields: object): readonly Result[] => {
+    const body = { events: [{ type: 'link.created', subject: 'a', ...fields }] };
+    return [{ route: 'list', subject: 'root', status: 200, isAccepted: true, warning: '', headers: {}, body }];
+  };
+  const whole = log({ url: 'https://example.com', creatorId: 'ann' });
+  expect(differencesOf(log({ url: 'https://example.com' }), whole)).toEqual([]);
+  expect(differencesOf(log({}), whole)).toEqual([
+    'list(root) events[].url: undefined → "https://example.com"',
+    'list(root) events[].creatorId: undefined → "ann"',
+  ]);
+});

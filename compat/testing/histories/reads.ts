@@ -28,6 +28,7 @@ const widest: Readonly<Record<string, object>> = {
 };
 
 const maxExportPages = 100;
+const maxEventPages = 500;
 
 /** The audit log is data, although its operation counts as administration. */
 function isAboutHistory(id: string, { tag }: Operation): boolean {
@@ -106,6 +107,38 @@ async function wholeExport({ connection }: World, input: InputOf<'exportLinks'>)
   throw new Error(`the export of ${JSON.stringify(input)} has more than ${maxExportPages} pages`);
 }
 
+/** Joins small pages of events, in oldest-first order. */
+async function pagedEvents({ connection }: World, input: InputOf<'listEvents'>): Promise<Result> {
+  const events: OutputOf<'listEvents'>['events'][number][] = [];
+  let cursor: string | undefined;
+  for (let pages = 0; pages < maxEventPages; pages++) {
+    const page = await connection.call(root, 'listEvents', { ...input, limit: 7, ...(cursor !== undefined && { cursor }) });
+    if (!page.isAccepted) return page;
+    events.push(...page.body.events);
+    cursor = page.body.cursor;
+    if (page.body.more) continue;
+    const body = { events: input.order === 'newest' ? events.toReversed() : events };
+    return withStableEvents({ ...page, body, subject: `${root.name} in pages ${JSON.stringify(input)}` });
+  }
+  throw new Error(`the events of ${JSON.stringify(input)} have more than ${maxEventPages} pages`);
+}
+
+/** Follows the cursors of the audit log in both orders, and with the filters by type and actor. */
+export async function readEventPages(world: World): Promise<readonly Result[]> {
+  const created = await world.connection.asRoot('listEvents', { type: ['link.created'], limit: listMaxEvents });
+  const actors = new Set(created.events.flatMap(({ actor }) => actor ?? []));
+  const inputs: readonly InputOf<'listEvents'>[] = [
+    {},
+    { order: 'newest' },
+    { type: ['link.created'] },
+    { type: ['link.imported', 'link.deleted'] },
+    ...[...actors].map((actor) => ({ actor })),
+  ];
+  const results: Result[] = [];
+  for (const input of inputs) results.push(await pagedEvents(world, input));
+  return results;
+}
+
 /** `offered` has the operations and parameters of the cluster's release. */
 export async function readEverything(
   world: World,
@@ -128,6 +161,7 @@ export async function readEverything(
       }
     }
   }
+  results.push(...(await readEventPages(world)));
   connection.takeResults();
   for (const url of links.printed.keys()) await connection.visit(new URL(url));
   for (const one of people.credentials) if (!callers.includes(one)) await one.observe();

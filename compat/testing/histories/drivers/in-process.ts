@@ -51,8 +51,9 @@ export class InProcess implements Driver {
     this.#shards.eventsKeepMs = 30 * 86_400_000;
   }
 
-  static async start(provider: IdentityProvider, level = newestLevel): Promise<InProcess> {
+  static async start(provider: IdentityProvider, level = newestLevel, { recordsRuns = true } = {}): Promise<InProcess> {
     const driver = new InProcess(provider, level);
+    driver.#shards.recordsRuns = recordsRuns;
     await driver.restart(firstSettings);
     return driver;
   }

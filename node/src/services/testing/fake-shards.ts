@@ -22,6 +22,7 @@ import type { Changes } from '../../core/statemachine/reads/base/change-log.ts';
 import type { ReadOp, ReadResult } from '../../core/statemachine/reads/base/reads.ts';
 import { executeRead } from '../../core/statemachine/reads/execute-read.ts';
 import type { CommandResult } from '../../core/statemachine/results/command-result.ts';
+import { eventRunLevel } from '../../core/statemachine/rows/event-run.ts';
 import { shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { emptyConfState, encodeShardState, initialShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
@@ -95,6 +96,8 @@ export class FakeShards implements Shards {
   notesOwners = true;
   /** How long events are kept. 0 disables the audit log. */
   eventsKeepMs = 0;
+  /** If false, every create has its own event row, as it does below `eventRunLevel`. */
+  recordsRuns = true;
   /** If false, this node has no replicas, so it must fetch changes from other nodes. */
   hasReplicas = true;
   /** Calls wait for this promise before they start. */
@@ -136,8 +139,9 @@ export class FakeShards implements Shards {
     const prepared = prepareCommands(commands, { reader: rows, scope, state, shardRange: info, random, ...kept });
     if (prepared.kind !== 'prepared') throw new ServiceError('invalid', JSON.stringify(prepared));
     const tier = { reader: rows, scope, generations: state.generations };
-    const settings = { eventsKeepMs: this.eventsKeepMs, random };
-    const annotated = annotateCommands(prepared.commands, { tier, state, seenIndex: state.appliedIndex, ...settings });
+    const level = this.recordsRuns ? state.level : eventRunLevel - 1;
+    const settings = { eventsKeepMs: this.eventsKeepMs, random, state: { ...state, level } };
+    const annotated = annotateCommands(prepared.commands, { tier, seenIndex: state.appliedIndex, ...settings });
     const all = annotated.filter(({ type }) => this.notesOwners || type !== 'noteOwners');
     const data = encodeEntry({ timeMs: this.nowMs, idempotencyWindowMs: 600_000, commands: all });
     const tx = new StateTx(rows, scope);
