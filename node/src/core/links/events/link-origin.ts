@@ -61,6 +61,8 @@ export function creationIn(code: string, row: Uint8Array | undefined): Creation 
     timeMs,
     offsetMs,
     revision,
+    actor: undefined,
+    credential: undefined,
     subject: code,
     fields: [],
     url,

@@ -9,6 +9,7 @@ import {
   decodeRun,
   placeOfRun,
   runEventId,
+  runEventIdEnd,
   runKey,
   runKeys,
   runSpanRevisions,
@@ -26,7 +27,7 @@ import { creationIn, originKey } from '../events/link-origin.ts';
 export interface RunEvent {
   readonly member: RunMember;
   readonly subject: string;
-  readonly id: string;
+  readonly positionMs: number;
   readonly run: RecordRow;
 }
 
@@ -108,9 +109,8 @@ function rowsOfRun({ place: { positionMs, revision: last }, value }: StoredRun):
   return decodeRun(run).map((member) => {
     const { revision } = member;
     const subject = fromUtf8(member.code);
-    const id = runEventId({ positionMs, revision }, subject);
-    const key = eventPosition({ timeMs: positionMs, revision, id });
-    return { key, value: emptyBytes, inRun: { member, subject, id, run } };
+    const key = eventPosition({ timeMs: positionMs, revision, id: runEventIdEnd(subject) });
+    return { key, value: emptyBytes, inRun: { member, subject, positionMs, run } };
   });
 }
 
@@ -149,6 +149,7 @@ function creationOf(tiers: Tiers, code: string, link: Uint8Array | undefined): A
   return origin && decodeEvent(origin.value);
 }
 
-function completed(creation: AuditEvent, { id, member: { type, actor, credential } }: RunEvent): AuditEvent {
-  return { ...creation, id, type, actor, credential };
+function completed(creation: AuditEvent, { subject, positionMs, member }: RunEvent): AuditEvent {
+  const { type, actor, credential, revision } = member;
+  return { ...creation, id: runEventId({ positionMs, revision }, subject), type, actor, credential };
 }

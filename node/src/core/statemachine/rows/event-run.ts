@@ -48,8 +48,10 @@ const digits = 14;
 /** The length of a run's ID, unless a split or merge has extended it. */
 export const runPlaceBytes: number = 2 * digits;
 
+/** Formats a large number in parts, because V8 is far slower for those that are not small integers. */
 function hex(value: number, length: number): string {
-  return value.toString(16).padStart(length, '0');
+  if (value < 2 ** 28) return value.toString(16).padStart(length, '0');
+  return hex(Math.floor(value / 2 ** 28), length - 7) + hex(value % 2 ** 28, 7);
 }
 
 /** A run is stored under the place of its last event. */
@@ -66,9 +68,13 @@ export function spanOf(revision: Revision): number {
   return Math.floor(revision / runSpanRevisions);
 }
 
-/** The hash tells apart the events of shards that have assigned the same revision at the same time. */
+/** The end of an event's ID, which tells apart the events of shards that have assigned the same revision at the same time. */
+export function runEventIdEnd(code: string): string {
+  return hex(hashOfText(code), 8);
+}
+
 export function runEventId({ positionMs, revision }: RunPlace, code: string): string {
-  return hex(positionMs, 11) + hex(revision, 8) + hex(hashOfText(code), 8);
+  return hex(positionMs, 11) + hex(revision, 8) + runEventIdEnd(code);
 }
 
 /** `members` are newest first, and none is above `revision`, which is that of the record. */

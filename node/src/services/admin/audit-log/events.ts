@@ -53,7 +53,7 @@ export interface EventPage {
   readonly missed: boolean;
 }
 
-/** Each round examines four times as many rows as the last, so that a selective filter needs few requests. */
+/** Each round examines four times as many rows for each missing event as the last, so that a selective filter needs few requests. */
 const roundsMax = 4;
 const scanMaxRows = 4000;
 const pendingMax = 256;
@@ -93,7 +93,8 @@ export class EventService {
     let [ranges, readUntilMs, more] = [given?.ranges ?? unreadRanges, this.#currentHourMs(), true];
     const startedMs = readUntilMs;
     for (let round = 0; more && events.length < limit && round < roundsMax; round++) {
-      const size = { limit: limit - events.length, scanRows: Math.min(scanMaxRows, 2 * limit * 4 ** round) };
+      const lacking = limit - events.length;
+      const size = { limit: lacking, scanRows: Math.min(scanMaxRows, 2 * lacking * 4 ** round) };
       const next = { ...filter, ...size, keptSinceMs, ranges };
       const { end, ...page } = await retryMoved(async () => readRound(shards, next, options));
       events.push(...page.events);
