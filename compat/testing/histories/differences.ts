@@ -44,14 +44,17 @@ function compareEvents(before: readonly unknown[], after: readonly unknown[]): r
   const kept = after.filter(isKept);
   return [
     ...changed.map((kind) => `events[${kind}]: ${older.get(kind)?.length ?? 0} → ${newer.get(kind)?.length ?? 0}`),
-    ...before.filter(isKept).flatMap((event, i) => [...compare('events[]', event, kept[i]), ...unerased(event, kept[i])]),
+    ...before
+      .filter(isKept)
+      .flatMap((event, i) => [...compare('events[]', event, kept[i]), ...unerased(event, kept[i])]),
   ];
 }
 
 /** Names the fields that a purge erases, and that only the later event has. Any event may gain its link's owner. */
 function unerased(before: unknown, after: unknown): readonly string[] {
   if (!isObject(before) || !isObject(after)) return [];
-  const isPurged = before['url'] === undefined && /^link\.(?:created|imported|updated|purged)$/.test(String(before['type']));
+  const isPurged =
+    before['url'] === undefined && /^link\.(?:created|imported|updated|purged)$/.test(String(before['type']));
   return ['url', 'destinations', 'externalId', ...(isPurged ? ['creatorId'] : [])]
     .filter((name) => before[name] === undefined && after[name] !== undefined)
     .map((name) => `events[].${name}: undefined → ${JSON.stringify(after[name])}`);

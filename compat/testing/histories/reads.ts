@@ -112,7 +112,11 @@ async function pagedEvents({ connection }: World, input: InputOf<'listEvents'>):
   const events: OutputOf<'listEvents'>['events'][number][] = [];
   let cursor: string | undefined;
   for (let pages = 0; pages < maxEventPages; pages++) {
-    const page = await connection.call(root, 'listEvents', { ...input, limit: 7, ...(cursor !== undefined && { cursor }) });
+    const page = await connection.call(root, 'listEvents', {
+      ...input,
+      limit: 7,
+      ...(cursor !== undefined && { cursor }),
+    });
     if (!page.isAccepted) return page;
     events.push(...page.body.events);
     cursor = page.body.cursor;

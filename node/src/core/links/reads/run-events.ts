@@ -40,8 +40,16 @@ export interface EventRow extends StateRow {
 const scanBaseBytes = 8 * 1024;
 const scanBytesPerEvent = 56;
 
-/** Like `scanRows` for the index of events. A deleted run yields one row without an event. */
-export function scanRuns(tiers: Tiers, scan: HotScan): HotPage {
+/** Callers examine about twice as many rows as they need events, so a page ends after half as many lookups of links. */
+export function lookupsMax(limit: number): number {
+  return Math.ceil(limit / 2);
+}
+
+/**
+ * Like `scanRows` for the index of events, but ends early if it has enough events that match. A deleted run yields one
+ * row without an event.
+ */
+export function scanRuns(tiers: Tiers, scan: HotScan, matches: (member: RunMember) => boolean): HotPage {
   const range = {
     gte: runKey(placeAt(scan.gte)),
     lt: scan.lt === undefined ? runKeys.lt : keyAfterSpan(placeAt(scan.lt)),
@@ -57,9 +65,13 @@ export function scanRuns(tiers: Tiers, scan: HotScan): HotPage {
     // After a merge of shards, the runs of one span can interleave, so only a complete span can be sorted.
     if (page.more) spans.pop();
     const rows: EventRow[] = [];
+    let lookups = 0;
     for (const span of spans) {
-      if (rows.length >= scan.limit) return { rows, more: true };
-      rows.push(...rowsOfSpan(span, scan));
+      if (rows.length >= scan.limit || lookups >= lookupsMax(scan.limit)) return { rows, more: true };
+      for (const row of rowsOfSpan(span, scan)) {
+        rows.push(row);
+        if (row.inRun !== undefined && matches(row.inRun.member)) lookups++;
+      }
     }
     if (rows.length > 0 || !page.more) return { rows, more: page.more };
   }

@@ -4,7 +4,7 @@
 import { eventTypes } from '@shortlink/common/admin/audit-events.ts';
 import { compareBytes, concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { eventsOf, runEventOf, scanRuns } from '../../links/reads/run-events.ts';
+import { eventsOf, lookupsMax, runEventOf, scanRuns } from '../../links/reads/run-events.ts';
 import type { EventRow, RunEvent } from '../../links/reads/run-events.ts';
 import { clickIndexPrefix, decodeEvent, encodeEvent } from '../rows/event-row.ts';
 import type { AuditEvent } from '../rows/event-row.ts';
@@ -23,7 +23,7 @@ import {
 import { mergePages } from '../state/generations.ts';
 import type { HotPage, HotScan } from '../state/generations.ts';
 import { matchesEvent, noEvents, rangesOf } from './base/event-page.ts';
-import type { EventsRead, EventsResult } from './base/event-page.ts';
+import type { EventFilter, EventsRead, EventsResult } from './base/event-page.ts';
 import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
 import type { ReadOpOf } from './base/reads.ts';
 import { scanRows } from './base/tiers.ts';
@@ -53,7 +53,7 @@ export const eventsRead: ReadSpec<EventsRead> = {
     const size = { limit: Math.min(operation.limit, limits.rangePageMaxRows), maxBytes: limits.rangePageMaxBytes };
     const scan = { gte, lt, reverse, ...size };
     const { changes, clicks } = rangesOf(operation);
-    const pages = [changes && scanChanges(tiers, scan), clicks && scanClicks(tiers, scan)];
+    const pages = [changes && scanChanges(tiers, scan, operation), clicks && scanClicks(tiers, scan)];
     const page = mergePages(
       pages.filter((one) => one !== false),
       scan,
@@ -69,7 +69,8 @@ export const eventsRead: ReadSpec<EventsRead> = {
     // A reader that has caught up also passes the other range, so that it gets no old events if it selects more types.
     const passes = !reverse && !page.more && rows.length === page.rows.length && changes !== clicks;
     const rest = { ...size, gte, lt, reverse: true, limit: 1 };
-    const other = passes ? (changes ? scanClicks : scanChanges)(tiers, rest).rows.find(isApplied)?.key : undefined;
+    const scanOther = (): HotPage => (changes ? scanClicks(tiers, rest) : scanChanges(tiers, rest, operation));
+    const other = passes ? scanOther().rows.find(isApplied)?.key : undefined;
     return {
       kind: 'events',
       events,
@@ -94,10 +95,7 @@ export const runEventRead: ReadSpec<ReadOpOf<'runEvent'>> = {
   },
 };
 
-/**
- * Returns the retained events that match, among the first `examined` rows. An event of a run costs a lookup of its link.
- * Callers examine about twice as many rows as they need events, so the page ends after half as many lookups.
- */
+/** Returns the retained events that match, among the first `examined` rows. An event of a run costs a lookup of its link. */
 function matchingEvents(
   tiers: Tiers,
   rows: readonly EventRow[],
@@ -108,7 +106,7 @@ function matchingEvents(
   const wanted: RunEvent[] = [];
   let examined = 0;
   for (const { value, inRun } of rows) {
-    if (2 * wanted.length >= operation.limit) break;
+    if (wanted.length >= lookupsMax(operation.limit)) break;
     const row = examined++;
     const record = unexpired(inRun?.run ?? decodeRecordRow(value), timeMs);
     if (record === undefined) continue;
@@ -132,9 +130,10 @@ function matchingEvents(
   return { events, examined };
 }
 
-function scanChanges(tiers: Tiers, scan: HotScan): HotPage {
+function scanChanges(tiers: Tiers, scan: HotScan, filter: EventFilter): HotPage {
   const indexed = scanRows(tiers, namespaces.eventByTime, { ...scan, lt: scan.lt ?? clickIndexPrefix });
-  return mergePages([indexed, scanRuns(tiers, scan)], scan);
+  const inRuns = scanRuns(tiers, scan, (member) => matchesEvent(filter, member));
+  return mergePages([indexed, inRuns], scan);
 }
 
 /** The bounds of `scan` and the keys of the result are positions. */
