@@ -17,6 +17,7 @@ export const linkImporters: Readonly<Record<string, string>> = {
   'core/statemachine/commands/atomic-change.ts': 'a transaction can change a link',
   'core/statemachine/commands/records/record-rows.ts': 'indexes link histories for the trash',
   'core/statemachine/reads/changed-points.ts': 'a watch can filter by the creator of a link',
+  'core/statemachine/reads/event-reads.ts': 'completes the event of a create from its link',
   // The engine's loop and its client.
   'engine/machines/shard-machine.ts': 'finds the cached redirects that an entry invalidates',
   'engine/machines/shard-housekeeping.ts': 'collects expired links',
@@ -34,8 +35,11 @@ export const linkImporters: Readonly<Record<string, string>> = {
   'engine/cluster/region-requests.ts': 'cuts a shard in the middle of its generated codes',
   'engine/cluster/shard-inspector.ts': 'cuts a shard in the middle of its generated codes',
   'core/statemachine/commands/resharding/inherit-row.ts': 'indexes the links that a shard inherits',
-  'core/chunk/rows/target-rows.ts': 'divides click segments between shards',
+  'core/chunk/rows/divided-rows.ts': 'divides click segments between shards',
   'engine/resharding/filler.ts': 'copies click segments and link histories',
+  // Checkpoints.
+  'engine/recovery/backup/touched-rows.ts': 'includes the origin that a change of a link writes',
+  'engine/recovery/backup/changed-rows.ts': 'omits an origin that the change did not write',
   // Restores.
   'engine/recovery/restore/read-inventory.ts': 'finds an unfinished bulk load',
   'engine/recovery/restore/hot-rows.ts': 'rebuilds the indexes of links',

@@ -10,6 +10,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, concatBytes, emptyBytes, fromUtf8 } from '@shortlink/common/bytes.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import { inheritedPart, namedAfterSource } from '../../core/chunk/rows/divided-rows.ts';
 import { RetainedRows } from '../../core/chunk/rows/retained-rows.ts';
 import type { ShardInfo } from '../../core/cluster/cluster-map.ts';
 import { isOrigin, originKey } from '../../core/links/events/link-origin.ts';
@@ -20,7 +21,6 @@ import type { ReadResultOf, WantedRows } from '../../core/statemachine/reads/bas
 import { copyMaxRows } from '../../core/statemachine/reads/read-copies.ts';
 import { positionAfterNamespace, scanPositionOf, rowAtPosition } from '../../core/statemachine/rows/copied-row.ts';
 import type { CopiedRow, IndexTombstone, RowName } from '../../core/statemachine/rows/copied-row.ts';
-import { inheritedPart, namedAfterSource } from '../../core/statemachine/rows/divided-rows.ts';
 import { isRun, runKey, runKeys } from '../../core/statemachine/rows/event-run.ts';
 import type { RunPlace } from '../../core/statemachine/rows/event-run.ts';
 import { namespaces } from '../../core/statemachine/rows/keys.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Selects the rows of a split's target from the chunks of its source.
 import { concatBytes } from '@shortlink/common/bytes.ts';
-import { inheritedPart } from '../../statemachine/rows/divided-rows.ts';
 import { generationNamespaces, namespaces } from '../../statemachine/rows/keys.ts';
 import { inRange } from '../../statemachine/rows/routing-range.ts';
 import { routingKeyInChunk, suffixBounds } from '../../statemachine/rows/row-owner.ts';
 import type { ChunkRow } from '../format/chunk-row.ts';
+import { inheritedPart } from './divided-rows.ts';
 
 export interface Target {
   readonly start: Uint8Array;

@@ -3,8 +3,8 @@
 import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { inheritedClicks, isSegment } from '../../links/clicks/rows/click-records.ts';
-import type { CopiedRow } from './copied-row.ts';
-import { inheritedRun, isRun } from './event-run.ts';
+import type { CopiedRow } from '../../statemachine/rows/copied-row.ts';
+import { inheritedRun, isRun } from '../../statemachine/rows/event-run.ts';
 
 /** Returns a row as a target stores it, or undefined if it is not inherited. */
 export function inheritedPart(row: CopiedRow, owns: (routingKey: Uint8Array) => boolean): CopiedRow | undefined {
