@@ -52,7 +52,10 @@ async function ownerOf({ api, owners }: Cluster, text: string | undefined): Prom
   if (text === undefined || owners === undefined) return text;
   const [owner] = await new OwnerResolver(api).resolve([text.trim()], 'verified');
   if (owner?.problem === undefined) return owner?.creatorId;
-  throw new CliError('usage', `the owner ${owner.problem}; pass --exact-owners to use it as a creator ID`);
+  const advice = owner.name.startsWith('team:')
+    ? 'check its name with shortlink team list, or create it with shortlink team set'
+    : 'pass --exact-owners to use it as a creator ID';
+  throw new CliError('usage', `the owner ${owner.problem}; ${advice}`);
 }
 
 /** Adding a domain again would reset its settings. @throws CliError */

@@ -112,6 +112,17 @@ test.each([
   await api.links.delete(code, options);
 });
 
+test('an import for a team that does not exist says how to create the team', async () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'shortlink-owners-'));
+  const path = join(directory.path, 'sheet.csv');
+  writeFileSync(path, `Code,URL\nno-team,${url}\n`);
+  expect(await run(`import ${path} --owner team:support`)).toMatchObject({
+    exitCode: 2,
+    err: expect.stringMatching(/shortlink team set$/m),
+  });
+  expect((await run(`import ${path} --owner support`)).err).toContain('pass --exact-owners');
+});
+
 test('a contributor imports the rows of the selected team, and learns why others fail', async () => {
   const { token } = JSON.parse((await run('api-key create cleo --role contributor --output json')).out) as {
     token: string;

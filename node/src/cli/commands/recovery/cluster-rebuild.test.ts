@@ -284,7 +284,7 @@ describe('cluster rebuild', () => {
     expect(rejected.err).toMatch(/was already rebuilt as cluster/);
     const { exitCode, out } = await runCli([...first, '--again']);
     expect(exitCode).toBe(0);
-    expect(out).toMatch(/^cluster .* was rebuilt as cluster .* of 1 nodes in /);
+    expect(out).toMatch(/^cluster .* was rebuilt as cluster .* of 1 node in /);
     expect(out).toMatch(/^1 +\d+ +\d+ +\d+ +\d{4}-\d\d-\d\dT/m);
     expect(out).toContain('Changes after these times are lost');
     expect(out).toContain(`shortlink dev --data ${data}`);

@@ -7,6 +7,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { RawValues } from '@shortlink/common/config/options.ts';
+import { counted } from '@shortlink/common/text/plural.ts';
 import { shellWord } from '@shortlink/common/text/shell-word.ts';
 import { variableOf } from '../../../config/load.ts';
 import type { ClusterPolicy } from '../../../core/cluster/cluster-map.ts';
@@ -189,7 +190,7 @@ function reportText(
     ...warnings,
   ];
   return [
-    `${outcomeText(report, copy)} of ${nodes} nodes in ${data}`,
+    `${outcomeText(report, copy)} of ${counted(nodes, 'node')} in ${data}`,
     contentsText(report),
     shardTable(report),
     ...supersededParagraphs(report),
