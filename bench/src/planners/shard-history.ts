@@ -6,8 +6,10 @@ import type { MergePolicy } from '../../../node/src/core/lifecycle/choose-merge.
 import { runsOf } from '../../../node/src/core/lifecycle/chunk-set.ts';
 import type { ChunkRecord } from '../../../node/src/core/lifecycle/types.ts';
 
-/** Measured; see "Storage per link" in README.md. The index and the filter are sizes in memory. */
-export const bytesPerLink = { chunk: 52.1, index: 0.55, filter: 1.22 } as const;
+/** See "Storage per link" in README.md. All but the first are sizes in memory. */
+export const bytesPerLink = { chunk: 52.1, topLevel: 0.014, pages: 0.44, filter: 1.22 } as const;
+/** The memory of a chunk's dictionaries and tables, with 10,000 owners. */
+export const modelBytes = 340_000;
 
 export interface ShardHistory {
   /** The chunks have neither names nor holders. */
@@ -42,7 +44,7 @@ function newRun(firstGeneration: number, lastGeneration: number, bytes: number, 
     const object = {
       name: '',
       sizeBytes,
-      tailBytes: Math.ceil(links * (bytesPerLink.index + bytesPerLink.filter)),
+      tailBytes: Math.ceil(links * (bytesPerLink.pages + bytesPerLink.filter)),
       contentDigest: 'a'.repeat(64),
       checksum: 'b'.repeat(64),
       rows: 2 * links,

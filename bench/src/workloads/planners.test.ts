@@ -6,7 +6,7 @@ it('keeps every link through the merges, and sizes a node for the loss of anothe
   expect(await measurePlanners({ links: 1e9, nodes: 4, shards: 4 })).toMatchObject({
     'all chunks, GB': expect.closeTo(52.1),
     'most replicas on a node': 4,
-    'most indexes on a node, GB': expect.closeTo(0.55),
-    'memory limit for indexes, GiB': expect.closeTo(2.75),
+    'most pages on a node, GB': expect.closeTo(0.44),
+    'required memory limit, GiB': expect.closeTo(0.6, 0),
   });
 });

@@ -12,7 +12,7 @@ import { chunkWorkSettings } from '../../../node/src/threads/chunk/chunk-setting
 import { configWith } from '../../../node/src/threads/testing/config.ts';
 import { cpuMsPerCall } from '../load/cpu-time.ts';
 import { measureRounds } from '../planners/chunk-rounds.ts';
-import { bytesPerLink, shardHistory } from '../planners/shard-history.ts';
+import { bytesPerLink, modelBytes, shardHistory } from '../planners/shard-history.ts';
 import { formCluster, placeChunks } from '../planners/synthetic-cluster.ts';
 import { renderTable } from '../report/text.ts';
 import type { BenchPlan } from './plan.ts';
@@ -26,13 +26,12 @@ interface ClusterSize {
 type Figures = Readonly<Record<string, number>>;
 
 const sizes: readonly ClusterSize[] = [
-  { links: 1e9, nodes: 5, shards: 32 },
-  { links: 10e9, nodes: 12, shards: 64 },
-  { links: 72e9, nodes: 32, shards: 64 },
-  { links: 72e9, nodes: 32, shards: 256 },
+  { links: 1e9, nodes: 3, shards: 24 },
+  { links: 72e9, nodes: 6, shards: 48 },
+  { links: 72e9, nodes: 9, shards: 64 },
 ];
 const linksPerDay = 72e9 / 3650;
-/** ShortLinkChunkIndexMemoryLow fires if indexes take more than this share of their cache. */
+/** ShortLinkChunkIndexMemoryLow fires if the required parts of indexes take more than this share of their cache. */
 const indexShareMax = 0.8;
 
 export async function benchPlanners(
@@ -66,8 +65,10 @@ export async function measurePlanners({ links, nodes, shards }: ClusterSize): Pr
   const chunks = [...placeChunks(groups.map, history.chunks).values()].flat();
   const most = (of: (node: NodeId) => number): number => Math.max(...map.nodes.map(({ id }) => of(id)));
   const replicas = most((node) => replicasOn(groups.map, node));
-  const indexBytes = ((replicas * links) / shards) * bytesPerLink.index;
-  const filterBytes = ((replicas * links) / shards) * bytesPerLink.filter;
+  const nodeLinks = (replicas * links) / shards;
+  const requiredBytes = nodeLinks * bytesPerLink.topLevel + replicas * history.chunks.length * modelBytes;
+  const pageBytes = nodeLinks * bytesPerLink.pages;
+  const filterBytes = nodeLinks * bytesPerLink.filter;
   const copyBytes = most((node) => bytesOf({ chunks: chunks.filter(({ holders }) => holders.includes(node)) }));
   return {
     nodes,
@@ -88,10 +89,11 @@ export async function measurePlanners({ links, nodes, shards }: ClusterSize): Pr
     'all plans that replace a node, CPU ms': repairMs,
     'most replicas on a node': replicas,
     'most copies on a node, GB': copyBytes / 1e9,
-    'most indexes on a node, GB': indexBytes / 1e9,
+    'most top levels and models on a node, GB': requiredBytes / 1e9,
+    'most pages on a node, GB': pageBytes / 1e9,
     'most filters on a node, GB': filterBytes / 1e9,
-    'memory limit for indexes, GiB': memoryLimitGib(indexBytes / indexShareMax),
-    'memory limit for all filters too, GiB': memoryLimitGib(indexBytes + filterBytes),
+    'required memory limit, GiB': memoryLimitGib(requiredBytes / indexShareMax),
+    'memory limit for all pages and filters too, GiB': memoryLimitGib(requiredBytes + pageBytes + filterBytes),
   };
 }
 

@@ -68,6 +68,8 @@ export function encodeBlockIndex(blocks: readonly BlockIndexEntry[], filters: re
 
 /** The number of blocks in a page. It is not part of the format. */
 const pageBlocks = 64;
+/** The size of a `FilterEntry` on the heap. */
+const filterEntryBytes = 80;
 
 type Checksums = Pick<ChunkCodec, 'crc32'>;
 
@@ -109,7 +111,8 @@ export class BlockIndex {
 
   get topLevelBytes(): number {
     const { separators, starts, offsets, positions, crcs } = this.data;
-    return [separators, starts, offsets, positions, crcs].reduce((sum, array) => sum + array.byteLength, 0);
+    const arrayBytes = [separators, starts, offsets, positions, crcs].reduce((sum, one) => sum + one.byteLength, 0);
+    return arrayBytes + filterEntryBytes * this.filters.length;
   }
 
   copyData(allocate: Allocate): BlockIndexData {

@@ -126,8 +126,9 @@ function slotsOf(first: number, second: number, shape: Shape, seed: number): Key
   const { segmentBits, segments } = shape;
   const a = mix32(first ^ Math.imul(seed + 1, 0x9e37_79b1));
   const b = mix32(second ^ a);
-  const mask = 2 ** segmentBits - 1;
-  const slot0 = Math.floor((a * segments * 2 ** segmentBits) / 0x1_0000_0000);
+  // The operator `**` calls a function, which is too slow for every key.
+  const mask = (1 << segmentBits) - 1;
+  const slot0 = Math.floor((a * segments * (mask + 1)) / 0x1_0000_0000);
   const slot1 = (slot0 + mask + 1) ^ (b & mask);
   const slot2 = (slot0 + 2 * (mask + 1)) ^ ((b >>> 16) & mask);
   return { slot0, slot1, slot2, fingerprint: mix32(a + b) & 0xff };

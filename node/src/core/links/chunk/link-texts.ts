@@ -30,13 +30,10 @@ export class LinkTexts {
   #attributesRow = 0;
   /** The offset of the first attribute block from `#attributesRow` on. */
   #attributesOffset: number;
-  /** The offset of each row's other strings. Undefined if no row has any. */
-  readonly #otherOffsets: readonly number[] | undefined;
+  /** The offset of each row's other strings. Empty if no row has any. Most lookups do not need them. */
+  #lazyOtherOffsets: readonly number[] | undefined;
 
-  /**
-   * Finds the strings that follow the URLs.
-   * @throws DecodeError
-   */
+  /** @throws DecodeError */
   constructor(text: Uint8Array, urlBytes: number, columns: LinkColumns, prefixes: UrlPrefixes) {
     if (urlBytes > text.length) throw new DecodeError('the URLs of a block are longer than its text');
     this.#text = text;
@@ -45,20 +42,15 @@ export class LinkTexts {
     this.#urlCount = columns.countOf('createRevision');
     this.#columns = columns;
     this.#attributesOffset = urlBytes;
-    const reader = new ByteReader(text, urlBytes);
-    if (columns.hasKind(linkKinds.hasAttributes)) skipAttributes(reader, columns.kinds, 0, columns.kinds.length);
-    // Most blocks have no other strings, in which case no column needs to be decoded.
-    if (reader.remaining > 0 || columns.hasKind(linkKinds.namedKey | linkKinds.opaqueValue))
-      this.#otherOffsets = this.#findOthers(reader);
-    reader.end();
   }
 
   /**
-   * Prepares for reading every URL. Otherwise, `urlOf` scans the text up to the requested one.
+   * Prepares for reading every row, and checks the layout of the whole text. Otherwise, `urlOf` scans the text up to the requested one.
    * @throws DecodeError
    */
   findAllUrls(): void {
     this.#marks ??= findMarks(this.#urls, this.#urlCount);
+    this.#otherOffsets();
   }
 
   /**
@@ -90,12 +82,25 @@ export class LinkTexts {
    * that the string is stored there.
    */
   otherOf(row: number, what: OtherText): Uint8Array {
-    const offset = this.#otherOffsets?.[row];
+    const offset = this.#otherOffsets()[row];
     if (offset === undefined || !this.#hasOther(row, what))
       throw new DecodeError(`row ${row} of a block has no ${what} in the text`);
     const reader = new ByteReader(this.#text, offset);
     this.#skipOthers(reader, row, what);
     return reader.bytes();
+  }
+
+  #otherOffsets(): readonly number[] {
+    if (this.#lazyOtherOffsets !== undefined) return this.#lazyOtherOffsets;
+    const columns = this.#columns;
+    const reader = new ByteReader(this.#text, this.#urls.byteLength);
+    if (columns.hasKind(linkKinds.hasAttributes)) skipAttributes(reader, columns.kinds, 0, columns.kinds.length);
+    // Most blocks have no other strings, in which case no column needs to be decoded.
+    const hasOthers = reader.remaining > 0 || columns.hasKind(linkKinds.namedKey | linkKinds.opaqueValue);
+    const offsets = hasOthers ? this.#findOthers(reader) : [];
+    reader.end();
+    this.#lazyOtherOffsets = offsets;
+    return offsets;
   }
 
   #findOthers(reader: ByteReader): number[] {
