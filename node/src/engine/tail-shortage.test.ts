@@ -8,6 +8,7 @@ import { MemoryChunkFiles } from '../../sim/disk/memory-chunk-files.ts';
 import { MemoryBucket } from '../../sim/object-store/memory-bucket.ts';
 import { SimObjectStore } from '../../sim/object-store/sim-object-store.ts';
 import type { ChunkRow } from '../core/chunk/format/chunk-row.ts';
+import { footerBytes } from '../core/chunk/tail/chunk-footer.ts';
 import { buildChunk, codec, openBytes, sortedRows } from '../core/chunk/testing/chunks.ts';
 import { linkRow, plausibleLinks } from '../core/chunk/testing/state-rows.ts';
 import { encodeChunkRecord } from '../core/lifecycle/records-codec.ts';
@@ -128,6 +129,14 @@ it('reads at most one page and one block per run, and never a tail, with only th
   expect(reads.length).toBeLessThanOrEqual(2 * 2 * chunks.length * oldRows.length);
   for (const { tail } of chunks) expect(reads).not.toContain(tail.tailBytes);
   expect(library.tailBytes).toBe(requiredBytes);
+});
+
+it('opens a chunk of the oldest run without reading a filter that does not fit', async () => {
+  const { library, reads, query } = await openNode({ spareBytes: 0 });
+  library.forget(old.name);
+  await library.shareTail(old.record);
+  expect(reads.reduce((sum, bytes) => sum + bytes, 0)).toBe(old.tail.tailBytes - old.tail.filterBytes + footerBytes);
+  for (const row of oldRows) expect(await query('row', row)).toEqual({ kind: 'row', value: row.value });
 });
 
 it('keeps the pages that it has read in the block cache', async () => {

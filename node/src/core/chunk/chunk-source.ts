@@ -2,9 +2,11 @@
 // Opens a chunk by reading and checking its tail. The chunk may be in a local file, in the object store or on another
 // node.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import { concatBytes } from '@shortlink/common/bytes.ts';
 import type { ChunkCodec } from './format/chunk-codec.ts';
 import { ChunkCorruptError, decoding } from './format/chunk-corrupt-error.ts';
 import { decodeFooter, footerBytes, tailBytesOf } from './tail/chunk-footer.ts';
+import type { ChunkFooter } from './tail/chunk-footer.ts';
 import { ChunkTail, decodeTail } from './tail/chunk-tail.ts';
 
 /** Provides the bytes of a chunk from a file, an object or another node. */
@@ -36,6 +38,8 @@ export interface OpenOptions {
    * read first.
    */
   readonly tailBytes?: number | undefined;
+  /** Leaves out the filter, which is most of a tail, at the cost of two more reads. */
+  readonly lacksFilter?: boolean | undefined;
 }
 
 /**
@@ -43,21 +47,34 @@ export interface OpenOptions {
  * @throws ChunkCorruptError
  */
 export async function openTail(source: ChunkSource, options: OpenOptions): Promise<ChunkTail> {
-  const { codec, chunkBytes } = options;
-  const tailBytes = options.tailBytes ?? (await tailLength(source, options));
+  const { codec, chunkBytes, lacksFilter = false } = options;
+  const tailBytes = options.tailBytes ?? tailBytesOf(await readFooter(source, options));
   if (tailBytes > chunkBytes)
     throw new ChunkCorruptError(`invalid tail length ${tailBytes} for a chunk of ${chunkBytes} bytes`);
-  const bytes = await readExactly(source, chunkBytes - tailBytes, tailBytes);
+  const bytes = lacksFilter
+    ? await readAroundFilter(source, options, tailBytes)
+    : await readExactly(source, chunkBytes - tailBytes, tailBytes);
   return decoding('the tail', () => {
-    const tail = new ChunkTail(decodeTail(bytes, codec));
+    const tail = new ChunkTail(decodeTail(bytes, codec, { lacksFilter }));
     if (tail.chunkBytes !== chunkBytes)
       throw new DecodeError(`the chunk is ${chunkBytes} bytes, expected ${tail.chunkBytes}`);
     return tail;
   });
 }
 
-async function tailLength(source: ChunkSource, { codec, chunkBytes }: OpenOptions): Promise<number> {
+async function readAroundFilter(source: ChunkSource, options: OpenOptions, tailBytes: number): Promise<Uint8Array> {
+  const footer = await readFooter(source, options);
+  if (tailBytesOf(footer) !== tailBytes)
+    throw new ChunkCorruptError(`the tail is ${tailBytesOf(footer)} bytes, expected ${tailBytes}`);
+  const restBytes = tailBytes - footer.model.bytes - footer.filterBytes;
+  return concatBytes(
+    await readExactly(source, options.chunkBytes - tailBytes, footer.model.bytes),
+    await readExactly(source, options.chunkBytes - restBytes, restBytes),
+  );
+}
+
+async function readFooter(source: ChunkSource, { codec, chunkBytes }: OpenOptions): Promise<ChunkFooter> {
   if (chunkBytes < footerBytes) throw new ChunkCorruptError(`${chunkBytes} bytes is too short for a chunk`);
   const footer = await readExactly(source, chunkBytes - footerBytes, footerBytes);
-  return decoding('the footer', () => tailBytesOf(decodeFooter(footer, codec)));
+  return decoding('the footer', () => decodeFooter(footer, codec));
 }

@@ -213,20 +213,21 @@ export class ChunkTail {
 
 /**
  * Verifies and decodes the last `tailBytes` bytes of a chunk. Each section is copied, so that it can be freed alone.
+ * With `lacksFilter`, the bytes are all other sections.
  * @throws DecodeError
  */
-export function decodeTail(bytes: Uint8Array, codec: ChunkCodec): TailData {
+export function decodeTail(bytes: Uint8Array, codec: ChunkCodec, { lacksFilter = false } = {}): TailData {
   const footer = decodeFooter(bytes.subarray(Math.max(0, bytes.length - footerBytes)), codec);
-  const tailBytes = checkLengths(footer);
+  const tailBytes = checkLengths(footer) - (lacksFilter ? footer.filterBytes : 0);
   if (bytes.length !== tailBytes) throw new DecodeError(`the tail is ${bytes.length} bytes, expected ${tailBytes}`);
   let end = 0;
   const take = (length: number): Uint8Array => bytes.subarray(end, (end += length));
   const section = (what: string, entry: SectionEntry): Uint8Array => checked(what, take(entry.bytes), entry.crc, codec);
   const model = decodeChunkModel(copyBytes(section('model', footer.model)), codec);
-  const filter = copyBytes(take(footer.filterBytes));
+  const filter = lacksFilter ? undefined : copyBytes(take(footer.filterBytes));
   const index = decodeBlockIndex(copyBytes(section('index', footer.index)), codec);
   const properties = decodeChunkProperties(section('properties', footer.properties));
-  checkFilter(filter, index.filters, codec);
+  if (filter !== undefined) checkFilter(filter, index.filters, codec);
   return { footer, model, filter, index, properties };
 }
 

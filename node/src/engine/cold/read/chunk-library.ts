@@ -179,7 +179,9 @@ export class ChunkLibrary {
     const { codec } = this.#options;
     const { name, sizeBytes: chunkBytes, tailBytes } = chunk.object;
     const source = this.#source(chunk, usedTiers);
-    const tail = await this.#tails.get(name, async () => openTail(source, { codec, chunkBytes, tailBytes }));
+    const tail = await this.#tails.get(name, async () =>
+      openTail(source, { codec, chunkBytes, tailBytes, lacksFilter: !this.#tails.wantsFilter(name, tailBytes) }),
+    );
     const loadBlock = async (number: number, read: () => Promise<Block>): Promise<Block> => {
       const block = await this.#blocks.get(`${name} ${number}`, read);
       assert(!(block instanceof IndexPage), 'a block is cached under its own key');

@@ -83,6 +83,11 @@ export class TailCache {
     return this.#sizes.has(name);
   }
 
+  /** Returns false if a chunk's filter would probably be dropped as soon as its tail has been loaded. */
+  wantsFilter(name: string, tailBytes: number): boolean {
+    return !this.#oldest.has(name) || this.bytes + tailBytes <= this.#options.maxBytes;
+  }
+
   /** The returned tail may lack its optional parts. */
   async get(name: string, load: () => Promise<ChunkTail>): Promise<ChunkTail> {
     const cached = await this.#tails.get(keyOf(name), async () => {
