@@ -3,7 +3,11 @@
 // Gives each host one spelling, so that no other spelling escapes a comparison.
 
 /** This package is compiled without the types of browsers and Node.js, which both have this class. */
-declare const URL: { new (text: string): { readonly hostname: string }; canParse(text: string): boolean };
+declare const URL: {
+  new (text: string): { readonly hostname: string };
+  canParse(text: string): boolean;
+  parse(text: string): { readonly hostname: string } | null;
+};
 
 /**
  * Returns a host in lower case and Punycode, without a scheme, a port or trailing dots. An IPv4-mapped address becomes
@@ -15,4 +19,9 @@ export function hostNameOf(text: string): string {
   const host = (URL.canParse(url) ? new URL(url).hostname : text.toLowerCase()).replace(/(?<!\.)\.+$/, '');
   const groups = /^\[::ffff:([\da-f]+):([\da-f]+)\]$/.exec(host)?.slice(1);
   return groups ? hostNameOf(`0x${groups.map((group) => group.padStart(4, '0')).join('')}`) : host;
+}
+
+/** Redirects call this, so the usual form of a URL is not parsed. */
+export function hostnameOf(url: string): string {
+  return /^https?:\/\/([a-z][a-z\d.-]*\.[a-z]+)\//.exec(url)?.[1] ?? URL.parse(url)?.hostname ?? '';
 }
