@@ -61,6 +61,13 @@ test.each([
   expect(index.count(filter, 5)).toBe(Math.min(5, result));
 });
 
+test('a count with a common prefix tests the rows of an owner only if that is cheaper than reading the prefix', () => {
+  const count = (creatorId: string, limit: number) => measured(() => index.count({ text: 'exam', creatorId }, limit));
+  expect(count('shop', 3000)).toEqual({ result: 3000, examinedLinks: 0 });
+  expect(count('shop', 100)).toEqual({ result: 100, examinedLinks: 100 });
+  expect(count('team:small', 3000)).toEqual({ result: teamLinks, examinedLinks: teamLinks });
+});
+
 test('a search for links that expire soon examines only those', () => {
   const filter = { statuses: ['active'], changesByMs: startMs + 2 } as const;
   expect(measured(() => codesOf(index.find(filter, 10)))).toEqual({ result: ['c2', 'c1', 'c0'], examinedLinks: 3 });

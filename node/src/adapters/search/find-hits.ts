@@ -15,6 +15,8 @@ import type { QueryTerm } from './terms.ts';
 const commonPrefixLinks = 30_000;
 /** A count needs far more matches than a page, so it tests rows only if a prefix has this many times as many. */
 const commonPrefixCounts = 3;
+/** Testing a row that the postings of other terms have selected takes as long as reading this many matches of a prefix. */
+const matchesPerSelectedRow = 5;
 /**
  * If an index narrows a query to at most this many links, the query examines all of them. Otherwise, it follows the
  * requested order until the page is full, which takes longer the fewer links match.
@@ -116,10 +118,25 @@ function withoutRows(
   limit: number,
 ): Pick<Plan, 'from' | 'values'> | undefined {
   if (terms.length === 0 || condition !== hasStatus(statuses)) return undefined;
-  if (commonPrefixes(db, terms, commonPrefixCounts * limit).length > 0) return undefined;
+  if (countsFasterByRows(db, terms, limit)) return undefined;
   const excluded = linkStatuses.filter((status) => !statuses.includes(status));
   const match = [`(${matchOf(terms)})`, ...excluded.map((status) => `"${statusTerm(status)}"`)].join(' NOT ');
   return { from: 'FROM postings(?)', values: [match] };
+}
+
+/** Compares the matches of the common prefixes, which FTS5 reads in full, with the rows that the count would test. */
+function countsFasterByRows(db: DatabaseSync, terms: readonly QueryTerm[], limit: number): boolean {
+  const common = commonPrefixes(db, terms, commonPrefixCounts * limit);
+  if (common.length === 0) return false;
+  const others = matchOf(terms.filter((term) => !common.includes(term)));
+  if (others === '') return true;
+  const estimates = common.map(({ term }) => estimateLinks(db, term));
+  const affordableRows = Math.ceil(estimates.reduce((sum, links) => sum + links) / matchesPerSelectedRow);
+  const rowsUntilLimit = (limit * estimateLinks(db, '')) / Math.min(...estimates);
+  return (
+    rowsUntilLimit <= affordableRows ||
+    db.prepare('SELECT 1 FROM postings(?) LIMIT 1 OFFSET ?').get(others, affordableRows) === undefined
+  );
 }
 
 /** Returns the matching links whose code is the text, in any domain, followed by the other matches, newest first. */

@@ -172,6 +172,30 @@ test('totals that take longer than a request become whole when it is repeated', 
   expect(await search.summarize({ creatorId: 'ann' }, call())).toMatchObject({ complete: false });
 });
 
+test('an unfinished count has neither a total nor a next page', async () => {
+  const { dependencies, add, cost, page } = setUp();
+  await add(times(2500, (i) => ({ code: codeOf(i), tags: [`t${i % 2}`], clicks: i })));
+  const search = memorySearch(dependencies, 10);
+  await page(search, { limit: 1 });
+  cost.msPerRead = 700;
+  const unfinished = { complete: false, linksRead: expect.any(Number), nextCursor: undefined };
+  const ranked = await page(search, { limit: 1, byClicks: true, includeTotal: true });
+  expect(ranked).toMatchObject({ ...unfinished, total: undefined });
+  const tags = await search.tags({ creatorId: 'ann', limit: 1 }, callWithin(dependencies.clock, 4000));
+  expect(tags).toMatchObject(unfinished);
+});
+
+test('a large export of all links reads them in the order of their codes', async () => {
+  const { dependencies, add, list } = setUp();
+  const codes = times(400, codeOf);
+  await add(codes.map((code) => ({ code })));
+  const search = memorySearch(dependencies);
+  const query = { creatorId: undefined, utm: [], anyOrder: true };
+  const newestFirst = await list(search, { ...query, limit: 100 });
+  expect(newestFirst).not.toEqual(codes.toSorted());
+  expect(await list(search, { ...query, limit: 2 })).toEqual(codes.toSorted());
+});
+
 test('many slow totals that take turns all become whole', async () => {
   const { dependencies, add, cost, page } = setUp();
   await add(times(1100, (i) => ({ code: codeOf(i) })));

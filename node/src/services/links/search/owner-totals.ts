@@ -67,7 +67,7 @@ export async function countOwnerLinks(query: OwnerQuery & WithScans, countUpTo: 
 export async function ownerTotals(query: OwnerQuery & WithScans, partial: IndexResponse): Promise<IndexResponse> {
   const state = await scan(query, tallyOf(query));
   if (state?.isDone === false)
-    return { ...partial, truncated: undefined, truncatedAtMs: undefined, linksRead: state.linksRead };
+    return { ...partial, total: undefined, truncated: undefined, truncatedAtMs: undefined, linksRead: state.linksRead };
   const result = state?.tally.result(query.request);
   return result === undefined ? partial : { hits: [], tags: [], ...result, complete: true };
 }

@@ -51,7 +51,8 @@ export async function readTagPage(
   // During a rolling upgrade, the index of another node may ignore `afterTag`, and return the first page again.
   if (afterTag !== undefined && tags.some((tag) => compareTags(tag, afterTag) <= 0))
     throw new ServiceError('unavailable', 'the node with the search index cannot continue this list; upgrade it');
-  const last = tags.length > limit ? tags[limit - 1] : undefined;
+  // An unfinished count has no next page, because the finished one will have another order.
+  const last = tags.length > limit && linksRead === undefined ? tags[limit - 1] : undefined;
   return { tags: tags.slice(0, limit), nextCursor: last && toBase64Url(encodeIndexMessage(last)), complete, linksRead };
 }
 

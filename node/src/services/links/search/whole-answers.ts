@@ -28,6 +28,9 @@ export interface HitPage extends Omit<IndexResponse, 'hits' | 'codes' | 'tags' |
   readonly next: SearchCursor | undefined;
 }
 
+/** An export of all links scans them if they fill this many pages. */
+const scannedMinPages = 200;
+
 /** Answers a request for a summary or for counts. @throws ServiceError */
 export async function wholeTotals(query: ShardQuery & WithScans): Promise<IndexResponse> {
   const response = await query.queryIndex(query.request);
@@ -49,6 +52,8 @@ export async function wholePage(
   if (owner !== undefined && cursor.owner !== undefined)
     return withTotal(owner, await readOwnerPage(owner, cursor.owner, limit));
 
+  if (anyOrder && cursor.hit === undefined && (await isMostOfLargeCluster(query, limit)))
+    return scanPage(query, { afterCode: '' }, limit);
   const response = await query.queryIndex(query.request);
   if (anyOrder ? response.complete : response.truncated !== true) return pageOf(response, limit);
   if (owner === undefined)
@@ -58,12 +63,23 @@ export async function wholePage(
   return withTotal(owner, await firstOwnerPage(owner, response, limit, anyOrder), response.total);
 }
 
+/** A scan reads each block of a chunk once, whereas the order of the index needs another block for every link. */
+async function isMostOfLargeCluster({ request, queryIndex }: ShardQuery, limit: number): Promise<boolean> {
+  const { statuses = ['active'], ...others } = request.filter;
+  const conditions = Object.values(others).flatMap((value) => value ?? []);
+  if (!statuses.includes('active') || conditions.length > 0) return false;
+  const countUpTo = Math.min(limits.searchMaxTotal, scannedMinPages * limit);
+  const { total } = await queryIndex({ type: 'links', filter: request.filter, countUpTo, limit: 1 });
+  return total === countUpTo;
+}
+
 function pageOf(response: IndexResponse, limit: number): HitPage {
   const { hits, total, complete, truncated, truncatedAtMs, indexedLinks, linksRead } = response;
   const matches = hits.slice(0, limit).map((hit) => ({ hit, next: hit }));
   return {
     matches,
-    next: hits.length > limit ? hits[limit - 1] : undefined,
+    // The finished count will have another order.
+    next: hits.length > limit && linksRead === undefined ? hits[limit - 1] : undefined,
     total,
     complete,
     truncated,
