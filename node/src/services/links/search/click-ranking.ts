@@ -39,7 +39,7 @@ const pauseFactor = 10;
 const limit = 1000;
 /** Each batch scans the segments again. */
 const linksPerDating = 10_000;
-const linksPerSum = 5000;
+const linksPerSum = 500;
 const timeoutMs = 10_000;
 
 export class ClickRanking {
