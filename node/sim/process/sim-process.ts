@@ -204,7 +204,8 @@ export class SimProcess implements Endpoint, ProcessParts {
 
   /** Pauses the machine: nothing runs, and everything that arrives meanwhile is handled afterwards. */
   pause(durationUs: number): void {
-    this.pausedUntilUs = this.#options.world.nowUs + durationUs;
+    // A pause cannot be shortened, because the events that it has delayed stay at its end.
+    this.pausedUntilUs = Math.max(this.pausedUntilUs, this.#options.world.nowUs + durationUs);
     this.#options.world.note('pause', `${this.name} ${durationUs}`);
   }
 

@@ -29,7 +29,7 @@ export class SimThread implements Owner {
   }
 
   pause(durationUs: number): void {
-    this.#pausedUntilUs = this.#world.nowUs + durationUs;
+    this.#pausedUntilUs = Math.max(this.#pausedUntilUs, this.#world.nowUs + durationUs);
   }
 
   failed(error: unknown): void {
