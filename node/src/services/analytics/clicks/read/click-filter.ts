@@ -21,7 +21,7 @@ export interface ClickFilter {
 /** The result of several conditions is their minimum. `undecided` means that a required detail was not stored. */
 export const matches = { no: 0, undecided: 1, yes: 2 } as const;
 
-/** The rule of a profile that stands for all rules. Whoever counts its visits must test their own rule. */
+/** The rule of a profile that stands for all rules. The code that counts its visits must test the rule of each. */
 export const anyRule = 'rule-';
 
 export class Matcher {
