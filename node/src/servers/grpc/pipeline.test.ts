@@ -156,7 +156,7 @@ describe('request outcomes', () => {
     expect(byId.get(100)).toMatchObject({ case: 'error', value: { kind: 'conflict', code: status.ALREADY_EXISTS } });
     expect(byId.get(101)).toMatchObject({ case: 'error', value: { kind: 'idempotencyMismatch' } });
     expect(byId.get(102)).toMatchObject({ case: 'error', value: { kind: 'invalid', field: 'link' } });
-    expect(Math.max(...server.shards.calls.map(({ count }) => count))).toBeGreaterThan(1);
+    expect(server.shards.calls.filter(({ type }) => type === 'write').length).toBeLessThan(100);
   });
 
   test('a write with an unknown outcome fails as a retryable timeout, and an unavailable shard as "unavailable"', async () => {

@@ -142,7 +142,8 @@ it.each([1, -1])(
     const { backup, chunks } = await start();
     await backup('create');
     const other = await ChunkCluster.start({ nodes: 1, seed: 77, bucket: chunks.bucket });
-    other.cluster.nowMs = chunks.cluster.nowMs + sign * 3_600_000;
+    // These clocks are also the monotonic ones, so neither may move backwards.
+    (sign > 0 ? other : chunks).cluster.nowMs += 3_600_000;
     await runFor(other);
     if (sign < 0) await backup('create');
     chunks.cluster.nowMs += 11 * 60_000;

@@ -11,7 +11,7 @@ import type { ClickStore } from '../../../../ports/click-store.ts';
 import type { IndexedLink } from '../../../../ports/search-index.ts';
 import { linkOfSeries, linkSeries } from '../../../shared/link-series.ts';
 import { factsOf } from '../read/attribution.ts';
-import { encodeShape } from './link-shape.ts';
+import { encodeLinkShape } from './link-shape.ts';
 import { numberOfId } from './part-target.ts';
 
 export interface PageLink<Shape> {
@@ -115,7 +115,7 @@ function isSame(a: Entry | undefined, b: Entry): boolean {
 function storedFormOf(link: IndexedLink): Entry['link'] {
   const { imported, destinations } = factsOf(link);
   const ids = destinations.map(({ id }) => numberOfId(id));
-  return { shape: encodeShape(link), numbers: [link.createdAtMs, link.createRevision, imported, ...ids] };
+  return { shape: encodeLinkShape(link), numbers: [link.createdAtMs, link.createRevision, imported, ...ids] };
 }
 
 function encodePage(entries: readonly Entry[]): Uint8Array {

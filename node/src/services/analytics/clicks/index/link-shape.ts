@@ -36,7 +36,7 @@ type StoredShape = readonly [
 const flagBits = { isBlocked: 1, isEdited: 2, lacksDestinations: 4 } as const;
 
 /** Returns one line of JSON. */
-export function encodeShape(link: IndexedLink): string {
+export function encodeLinkShape(link: IndexedLink): string {
   const { tags, isEdited, lacksDestinations, currentId, destinations } = factsOf(link);
   const positionOf = (id: string): number => destinations.findIndex((one) => one.id === id);
   const flags =
@@ -55,7 +55,7 @@ export function encodeShape(link: IndexedLink): string {
   return JSON.stringify(stored);
 }
 
-export function decodeShape(text: string): LinkShape {
+export function decodeLinkShape(text: string): LinkShape {
   const [creatorId, domain, status, flags, tags, currentPosition, destinations] = JSON.parse(text) as StoredShape;
   return {
     creatorId,

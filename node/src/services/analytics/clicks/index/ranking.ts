@@ -7,7 +7,7 @@ import type { RankedLink } from '../query/link-totals.ts';
 import { destinationUses, factsOf } from '../read/attribution.ts';
 import type { CountedId } from './id-counts.ts';
 import type { IndexView } from './index-updater.ts';
-import { decodeShape, encodeShape } from './link-shape.ts';
+import { decodeLinkShape, encodeLinkShape } from './link-shape.ts';
 import type { LinkShape } from './link-shape.ts';
 import { numberOfId } from './part-target.ts';
 import type { CountedLink } from './shape-counters.ts';
@@ -88,6 +88,6 @@ async function readLinks(
   );
   return wanted.flatMap(({ clicks, series }) => {
     const link = links.get(series);
-    return link !== undefined && isSelected(decodeShape(encodeShape(link))) ? [{ link, clicks }] : [];
+    return link !== undefined && isSelected(decodeLinkShape(encodeLinkShape(link))) ? [{ link, clicks }] : [];
   });
 }

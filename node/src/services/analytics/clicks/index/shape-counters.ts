@@ -13,7 +13,7 @@ import type { CellTerms, PeriodSums } from '../query/period-sums.ts';
 import { idOfTarget, targetFilterOf, wantedIdsOf } from '../read/attribution.ts';
 import type { IdCounts } from './id-counts.ts';
 import type { PageLink } from './link-pages.ts';
-import { decodeShape } from './link-shape.ts';
+import { decodeLinkShape } from './link-shape.ts';
 import type { LinkShape } from './link-shape.ts';
 import type { AllTime, SeriesCounters } from './part-adder.ts';
 import { destinationOf, formCount, numberOfId, targetName } from './part-target.ts';
@@ -57,7 +57,7 @@ export class ShapeCounters implements SeriesCounters<CountedLink> {
     const known = this.#shapes.get(text);
     if (known !== undefined) return known ?? undefined;
     if (!this.#requiredTexts.every((one) => text.includes(one))) return undefined;
-    const link = decodeShape(text);
+    const link = decodeLinkShape(text);
     const shape = this.#isSelected(link) ? { link, terms: new Map() } : null;
     // The text is a substring, which would keep its whole page in memory.
     this.#shapes.set(JSON.stringify(JSON.parse(text)), shape);
