@@ -37,7 +37,8 @@ test('an email address is banned and unbanned in all of its spellings', async ()
   await press(page, 'Lift and unblock 2 links');
   await expectText(page, 'Lifted the ban, and unblocked 2 links');
   expect((await site.api.listBans()).bans.map(({ value }) => value)).toEqual(['steve@example.com']);
-  expect(await visits()).not.toContain(404);
+  // The remaining ban stops its link without a scan.
+  expect(await visits()).toEqual(['https://example.com/', 'https://example.com/', 404]);
 });
 
 test('the preview for a merged person counts each link once, in one scan', async () => {
