@@ -8,7 +8,7 @@ export const linkImporters: Readonly<Record<string, string>> = {
   // The state machine.
   'core/statemachine/commands/table.ts': 'registers the commands',
   'core/statemachine/reads/table.ts': 'registers the reads',
-  'core/statemachine/reads/base/reads.ts': 'declares the results of all reads',
+  'core/statemachine/reads/base/reads.ts': 'declares and encodes the results of reads',
   'core/statemachine/results/command-result.ts': 'declares the results of all commands',
   'core/statemachine/results/result-codec.ts': 'encodes the results of all commands',
   'core/statemachine/prepare.ts': 'generates codes on the leader',

@@ -4,48 +4,37 @@
 import type { Revision } from '@shortlink/common/ids.ts';
 import { nextRevision } from '../../statemachine/commands/base/apply-context.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
-import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
+import { coldField } from '../../statemachine/commands/base/cold-lookup.ts';
 import { changesLink } from '../../statemachine/commands/base/command-effects.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
-import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
+import { dedupField } from '../../statemachine/commands/base/dedup.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
-import { readFlag, writeFlag } from '../../statemachine/rows/wire-fields.ts';
-import { codeProblem } from '../codes/link-code.ts';
+import { commandCodec, field } from '../../statemachine/rows/fields.ts';
+import type { ValueOf } from '../../statemachine/rows/fields.ts';
 import { individualCause, withBlock } from '../rows/blocked-link.ts';
 import { isBlocked, linkIn, revisionOf } from '../rows/link-row.ts';
 import type { DeadLink, LinkRow } from '../rows/link-row.ts';
 import type { Link } from '../rows/link.ts';
 import { amendRemoval, findVersions } from './history-rows.ts';
-import { extensionProblem, linkChangeSpec } from './link-extension.ts';
-import type { LinkChange } from './link-extension.ts';
+import { codeField, linkChangeWith } from './link-extension.ts';
+import type { LinkExtension } from './link-extension.ts';
 import { changeable, changeLink, findLink, putLinkRow, tombstoneLink } from './link-rows.ts';
 
-export interface BlockLink extends Omit<LinkChange, 'attributes' | 'ifCreator'> {
-  readonly type: 'blockLink';
-  readonly dedup: Dedup;
-  /** False unblocks. If the link is already in this state, the command succeeds without a change. */
-  readonly blocked: boolean;
+export interface BlockLink extends ValueOf<typeof codec>, Omit<LinkExtension, 'attributes' | 'ifCreator'> {
   /** An individual block replaces any other cause. Unblocking with a cause leaves an individual block in place. */
   readonly attributes?: Pick<Link, 'blockCause'> | undefined;
 }
+const codec = commandCodec('blockLink', {
+  dedup: dedupField,
+  code: codeField,
+  /** False unblocks. If the link is already in this state, the command succeeds without a change. */
+  blocked: field.flag,
+  cold: coldField,
+});
 
 export const blockLink: CommandSpec<BlockLink> = {
-  ...linkChangeSpec,
+  ...linkChangeWith(codec),
   number: 48,
-  write(writer, { dedup, code, blocked, cold }) {
-    writeDedup(writer, dedup);
-    writeFlag(writer.text(code), blocked);
-    writeColdLookup(writer, cold);
-  },
-  read: (reader) => ({
-    type: 'blockLink',
-    dedup: readDedup(reader),
-    code: reader.text(),
-    blocked: readFlag(reader),
-    cold: readColdLookup(reader),
-  }),
-  problem: (command) => dedupProblem(command.dedup) ?? codeProblem(command.code) ?? extensionProblem(command),
   links: changesLink,
   adds: () => undefined,
   apply,

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Revision } from '@shortlink/common/ids.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
 import { collectsLink } from '../../statemachine/commands/base/command-effects.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberField } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
+import { commandCodec } from '../../statemachine/rows/fields.ts';
+import type { ValueOf } from '../../statemachine/rows/fields.ts';
 import { expiredLinkLevel } from '../../stored-levels.ts';
-import { codeProblem } from '../codes/link-code.ts';
-import { extensionProblem, linkChangeSpec } from './link-extension.ts';
+import { codeField, linkChangeWith } from './link-extension.ts';
 import type { LinkExtension } from './link-extension.ts';
 import { findLink, isExpiryHeld, keepLink, tombstoneLink } from './link-rows.ts';
 
@@ -15,38 +15,20 @@ import { findLink, isExpiryHeld, keepLink, tombstoneLink } from './link-rows.ts'
  * Replaces an expired link with a tombstone, which normally keeps the link's fields. The leader proposes it
  * for links that it finds in the expiry index.
  */
-export interface CollectExpired extends Pick<LinkExtension, 'history'> {
-  readonly type: 'collectExpired';
-  readonly code: string;
+export interface CollectExpired extends ValueOf<typeof codec>, Pick<LinkExtension, 'history'> {}
+const codec = commandCodec('collectExpired', {
+  code: codeField,
   /**
    * The link's revision and expiry time when the leader read the link. The command does nothing if the link has changed
    * since then.
    */
-  readonly revision: Revision;
-  readonly expiresAtMs: number;
-}
+  revision: numberField,
+  expiresAtMs: numberField,
+});
 
 export const collectExpired: CommandSpec<CollectExpired> = {
-  ...linkChangeSpec,
+  ...linkChangeWith(codec),
   number: 4,
-  write(writer, command) {
-    writer.text(command.code).varint(command.revision).varint(command.expiresAtMs);
-  },
-  read: (reader) => ({
-    type: 'collectExpired',
-    code: reader.text(),
-    revision: reader.varint(),
-    expiresAtMs: reader.varint(),
-  }),
-  problem(command) {
-    const { code, revision, expiresAtMs } = command;
-    return (
-      codeProblem(code) ??
-      numberProblem('revision', revision) ??
-      numberProblem('expiresAtMs', expiresAtMs) ??
-      extensionProblem(command)
-    );
-  },
   links: collectsLink,
   adds: () => undefined,
   routingKeys: () => [],

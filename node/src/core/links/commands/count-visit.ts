@@ -2,48 +2,34 @@
 // Admits one visitor to a link with `maxVisits`, or rejects the visit if the limit is reached. The count is stored in a
 // separate record, so a visit neither changes the link's revision nor invalidates its cached redirect.
 import { utf8 } from '@shortlink/common/bytes.ts';
-import type { Revision } from '@shortlink/common/ids.ts';
 import { nextRevision } from '../../statemachine/commands/base/apply-context.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
-import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
+import { coldField } from '../../statemachine/commands/base/cold-lookup.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
-import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { dedupField } from '../../statemachine/commands/base/dedup.ts';
+import { numberField } from '../../statemachine/commands/base/field-problems.ts';
 import { findRecord, replaceRecord } from '../../statemachine/commands/records/record-rows.ts';
 import { coldCheckOfRecords } from '../../statemachine/commands/series/series-rows.ts';
-import type { ColdLookups } from '../../statemachine/commands/series/series-rows.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
+import { commandCodec, field } from '../../statemachine/rows/fields.ts';
+import type { ValueOf } from '../../statemachine/rows/fields.ts';
 import { namespaces } from '../../statemachine/rows/keys.ts';
-import { readList, writeList } from '../../statemachine/rows/wire-fields.ts';
-import { codeProblem } from '../codes/link-code.ts';
 import { encodeVisitCount, visitsOf, visitsSuffix } from '../rows/link-visits.ts';
+import { codeField } from './link-extension.ts';
 import { findLink, linkRowOf } from './link-rows.ts';
 
-export interface CountVisit {
-  readonly type: 'countVisit';
-  readonly dedup: Dedup;
-  readonly code: string;
+export interface CountVisit extends ValueOf<typeof codec> {}
+const codec = commandCodec('countVisit', {
+  dedup: dedupField,
+  code: codeField,
   /** Identifies the link that the visitor is about to follow. */
-  readonly createRevision: Revision;
-  readonly coldLookups: ColdLookups;
-}
+  createRevision: numberField,
+  coldLookups: field.list(coldField),
+});
 
 export const countVisit: CommandSpec<CountVisit> = {
+  ...codec,
   number: 44,
-  write(writer, { dedup, code, createRevision, coldLookups }) {
-    writeDedup(writer, dedup);
-    writeList(writer.text(code).varint(createRevision), coldLookups, writeColdLookup);
-  },
-  read: (reader) => ({
-    type: 'countVisit',
-    dedup: readDedup(reader),
-    code: reader.text(),
-    createRevision: reader.varint(),
-    coldLookups: readList(reader, readColdLookup),
-  }),
-  problem: ({ dedup, code, createRevision }) =>
-    dedupProblem(dedup) ?? codeProblem(code) ?? numberProblem('createRevision', createRevision),
   rows: ({ code }) => [linkRowOf(code), { namespace: namespaces.record, suffix: visitsSuffix(code) }],
   links: undefined,
   adds: () => undefined,

@@ -7,13 +7,16 @@ import { utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { attributeNamesIn } from '@shortlink/common/links/link-attributes.ts';
 import type { LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
-import { readColdLookup, coldLookupOf, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
-import type { ColdRow, ColdLookupResult } from '../../statemachine/commands/base/cold-lookup.ts';
+import { coldLookupOf, readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
+import type { ColdLookupResult, ColdRow } from '../../statemachine/commands/base/cold-lookup.ts';
 import type { HistorySettings } from '../../statemachine/commands/base/command-spec.ts';
 import { textProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { field } from '../../statemachine/rows/fields.ts';
+import type { Codec } from '../../statemachine/rows/fields.ts';
 import { linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
 import type { PointRow } from '../../statemachine/rows/keys.ts';
 import { readOptional, writeOptional } from '../../statemachine/rows/wire-fields.ts';
+import { codeProblem } from '../codes/link-code.ts';
 import { attributesProblem, decodeAttributes, encodeAttributes } from '../rows/attribute-block.ts';
 import { formerDestinationsKey } from '../rows/former-destinations.ts';
 import { historySuffix } from '../rows/link-history.ts';
@@ -123,3 +126,12 @@ export const linkChangeSpec = {
     }),
   },
 };
+
+export const codeField = field.checked(field.text, codeProblem);
+
+/** Returns `linkChangeSpec` with the codec of a command's basic form. Validation also covers the extension. */
+export function linkChangeWith<Command extends LinkChange>(
+  codec: Codec<Command>,
+): typeof linkChangeSpec & Codec<Command> {
+  return { ...linkChangeSpec, ...codec, problem: (command) => codec.problem(command) ?? extensionProblem(command) };
+}

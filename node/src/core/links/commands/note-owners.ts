@@ -3,33 +3,25 @@
 // watches read it from the log, because a tombstone does not record the creator.
 import type { LinkOwner } from '../../statemachine/commands/base/command-effects.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
+import { commandCodec, field } from '../../statemachine/rows/fields.ts';
+import type { ValueOf } from '../../statemachine/rows/fields.ts';
 
 export type { LinkOwner };
 
-export interface NoteOwners {
-  readonly type: 'noteOwners';
+export interface NoteOwners extends ValueOf<typeof codec> {}
+const codec = commandCodec('noteOwners', {
   /**
    * The log index at which the leader read the links. Entries after that index may have reassigned one of the codes to
    * another creator.
    */
-  readonly seenIndex: number;
+  seenIndex: field.varint,
   /** A code that is not listed had no owner. */
-  readonly owners: readonly LinkOwner[];
-}
+  owners: field.list<LinkOwner>(field.struct({ code: field.text, creatorId: field.text })),
+});
 
 export const noteOwners: CommandSpec<NoteOwners> = {
+  ...codec,
   number: 26,
-  write(writer, { seenIndex, owners }) {
-    writer.varint(seenIndex).varint(owners.length);
-    for (const { code, creatorId } of owners) writer.text(code).text(creatorId);
-  },
-  read: (reader) => {
-    const seenIndex = reader.varint();
-    const owners: LinkOwner[] = [];
-    for (let left = reader.varint(); left > 0; left--) owners.push({ code: reader.text(), creatorId: reader.text() });
-    return { type: 'noteOwners', seenIndex, owners };
-  },
-  problem: () => undefined,
   rows: () => [],
   links: undefined,
   adds: () => undefined,

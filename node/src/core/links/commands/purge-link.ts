@@ -4,54 +4,45 @@
 import { emptyBytes, utf8 } from '@shortlink/common/bytes.ts';
 import { nextRevision } from '../../statemachine/commands/base/apply-context.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
-import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
+import { coldField } from '../../statemachine/commands/base/cold-lookup.ts';
 import { changesLink } from '../../statemachine/commands/base/command-effects.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
-import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
+import { dedupField } from '../../statemachine/commands/base/dedup.ts';
 import { findRecord, replaceRecord } from '../../statemachine/commands/records/record-rows.ts';
 import { recordRows } from '../../statemachine/commands/series/series-rows.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
+import { commandCodec } from '../../statemachine/rows/fields.ts';
+import type { ValueOf } from '../../statemachine/rows/fields.ts';
 import { recordSuffix } from '../../statemachine/rows/record-row.ts';
 import { clickResetLevel } from '../../stored-levels.ts';
-import { codeProblem } from '../codes/link-code.ts';
 import { formerDestinationsKey } from '../rows/former-destinations.ts';
 import { historySuffix } from '../rows/link-history.ts';
 import { isBlocked } from '../rows/link-row.ts';
 import { visitsSuffix } from '../rows/link-visits.ts';
 import { findVersions } from './history-rows.ts';
-import { linkChangeSpec } from './link-extension.ts';
-import type { LinkChange } from './link-extension.ts';
+import { codeField, linkChangeSpec } from './link-extension.ts';
 import { findLink, linkRowOf, putLinkRow } from './link-rows.ts';
 
-export interface PurgeLink extends Pick<LinkChange, 'code' | 'cold' | 'coldHistory'> {
-  readonly type: 'purgeLink';
-  readonly dedup: Dedup;
+export interface PurgeLink extends ValueOf<typeof codec> {
   /** Set by the leader. Absent in the basic form of the command. */
   readonly erasesDestinations?: true;
 }
+const codec = commandCodec('purgeLink', {
+  dedup: dedupField,
+  code: codeField,
+  cold: coldField,
+  coldHistory: coldField,
+});
 
 export const purgeLink: CommandSpec<PurgeLink> = {
+  ...codec,
   number: 45,
-  write(writer, { dedup, code, cold, coldHistory }) {
-    writeDedup(writer, dedup);
-    writeColdLookup(writer.text(code), cold);
-    writeColdLookup(writer, coldHistory);
-  },
-  read: (reader) => ({
-    type: 'purgeLink',
-    dedup: readDedup(reader),
-    code: reader.text(),
-    cold: readColdLookup(reader),
-    coldHistory: readColdLookup(reader),
-  }),
   extension: {
     isUsed: ({ erasesDestinations }) => erasesDestinations === true,
     write: () => {},
     read: (_, command) => ({ ...command, erasesDestinations: true }),
   },
   withDestinations: (command) => ({ ...command, erasesDestinations: true }),
-  problem: ({ dedup, code }) => dedupProblem(dedup) ?? codeProblem(code),
   rows: ({ code, erasesDestinations }) => [
     linkRowOf(code),
     ...recordRows([historySuffix(code), visitsSuffix(code), recordSuffix('linkPurge', code)]),

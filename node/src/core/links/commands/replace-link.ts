@@ -3,57 +3,40 @@
 // one step, so a deleted link never redirects to its former destination. The link keeps its clicks and history.
 import { nextRevision } from '../../statemachine/commands/base/apply-context.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
-import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
+import { coldField } from '../../statemachine/commands/base/cold-lookup.ts';
 import { changesLink } from '../../statemachine/commands/base/command-effects.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
-import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
+import { dedupField } from '../../statemachine/commands/base/dedup.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
-import { readFlag, writeFlag } from '../../statemachine/rows/wire-fields.ts';
-import { codeProblem } from '../codes/link-code.ts';
+import { commandCodec, field } from '../../statemachine/rows/fields.ts';
+import type { ValueOf } from '../../statemachine/rows/fields.ts';
 import { isBlocked } from '../rows/link-row.ts';
-import { readLink, writeLink } from '../rows/link.ts';
+import { linkField } from '../rows/link.ts';
 import type { Link } from '../rows/link.ts';
 import { lacksFormerDestinations, recordFormerDestinations } from './destination-rows.ts';
 import { findVersions, recordVersion } from './history-rows.ts';
 import { linkProblem } from './import-link.ts';
-import { extensionProblem, linkChangeSpec } from './link-extension.ts';
-import type { LinkChange } from './link-extension.ts';
+import { codeField, extensionProblem, linkChangeWith } from './link-extension.ts';
+import type { LinkExtension } from './link-extension.ts';
 import { changeable, changeLink, findLink, putLinkRow, updateTimeMs } from './link-rows.ts';
 
-export interface ReplaceLink extends Omit<LinkChange, 'attributes'> {
-  readonly type: 'replaceLink';
-  readonly dedup: Dedup;
+export interface ReplaceLink extends ValueOf<typeof codec>, Omit<LinkExtension, 'attributes'> {}
+const codec = commandCodec('replaceLink', {
+  dedup: dedupField,
+  code: codeField,
   /** The stored link must have this link's `revision`. Its code, timestamps and create revision are ignored. */
-  readonly link: Link;
+  link: field.checked(linkField, (link) => linkProblem(link)),
   /** Whether the link must be deleted. Otherwise, it must be live or expired. */
-  readonly restores: boolean;
-}
+  restores: field.flag,
+  cold: coldField,
+});
 
 export const replaceLink: CommandSpec<ReplaceLink> = {
-  ...linkChangeSpec,
+  ...linkChangeWith(codec),
   number: 73,
-  withDestinations: (command) => ({ destinations: {}, ...command }),
-  write(writer, { dedup, code, link, restores, cold }) {
-    writeDedup(writer, dedup);
-    writeLink(writer.text(code), link);
-    writeFlag(writer, restores);
-    writeColdLookup(writer, cold);
-  },
-  read: (reader) => ({
-    type: 'replaceLink',
-    dedup: readDedup(reader),
-    code: reader.text(),
-    link: readLink(reader),
-    restores: readFlag(reader),
-    cold: readColdLookup(reader),
-  }),
   problem: (command) =>
-    (command.ifCreator === undefined ? 'ifCreator is required' : undefined) ??
-    dedupProblem(command.dedup) ??
-    codeProblem(command.code) ??
-    linkProblem(command.link) ??
-    extensionProblem(command),
+    command.ifCreator === undefined ? 'ifCreator is required' : (codec.problem(command) ?? extensionProblem(command)),
+  withDestinations: (command) => ({ destinations: {}, ...command }),
   links: { ...changesLink, newOwners: ({ code, link }) => [{ code, creatorId: link.creatorId }] },
   adds: () => 'rows',
   apply,

@@ -1,67 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 // Restores a link to a version from its history. A deleted or expired link is revived with its original identity.
-import type { Revision } from '@shortlink/common/ids.ts';
 import { asEdited } from '@shortlink/common/links/import-mark.ts';
 import { datedClicks } from '@shortlink/common/links/link-origin.ts';
 import { nextRevision } from '../../statemachine/commands/base/apply-context.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
-import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
+import { coldField } from '../../statemachine/commands/base/cold-lookup.ts';
 import { changesLink } from '../../statemachine/commands/base/command-effects.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../../statemachine/commands/base/dedup.ts';
-import type { Dedup } from '../../statemachine/commands/base/dedup.ts';
-import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { dedupField } from '../../statemachine/commands/base/dedup.ts';
+import { numberField } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
-import { readOptionalNumber, writeOptionalNumber } from '../../statemachine/rows/wire-fields.ts';
-import { codeProblem } from '../codes/link-code.ts';
+import { commandCodec, field } from '../../statemachine/rows/fields.ts';
+import type { ValueOf } from '../../statemachine/rows/fields.ts';
 import { withBlock } from '../rows/blocked-link.ts';
 import { versionToRestore } from '../rows/link-history.ts';
 import { isBlocked, isExpired } from '../rows/link-row.ts';
 import { lacksFormerDestinations, recordFormerDestinations } from './destination-rows.ts';
 import { findVersions, recordVersion } from './history-rows.ts';
-import { extensionProblem, linkChangeSpec } from './link-extension.ts';
-import type { LinkChange } from './link-extension.ts';
+import { codeField, extensionProblem, linkChangeWith } from './link-extension.ts';
+import type { LinkExtension } from './link-extension.ts';
 import { findLink, putLinkRow, updateTimeMs } from './link-rows.ts';
 
-export interface RestoreLink extends Omit<LinkChange, 'attributes'> {
-  readonly type: 'restoreLink';
-  readonly dedup: Dedup;
+export interface RestoreLink extends ValueOf<typeof codec>, Omit<LinkExtension, 'attributes'> {}
+const codec = commandCodec('restoreLink', {
+  dedup: dedupField,
+  code: codeField,
   /** The version to restore. Defaults to the version before the last change. */
-  readonly revision: Revision | undefined;
+  revision: field.optional(numberField),
   /**
    * The required revision of the link or its tombstone. 0 requires that the link is deleted or expired, and undefined
    * skips the check.
    */
-  readonly ifRevision: Revision | undefined;
-}
+  ifRevision: field.optional(numberField),
+  cold: coldField,
+});
 
 export const restoreLink: CommandSpec<RestoreLink> = {
-  ...linkChangeSpec,
+  ...linkChangeWith(codec),
   number: 33,
-  withDestinations: (command) => ({ destinations: {}, ...command }),
-  write(writer, command) {
-    writeDedup(writer, command.dedup);
-    writer.text(command.code);
-    writeOptionalNumber(writer, command.revision);
-    writeOptionalNumber(writer, command.ifRevision);
-    writeColdLookup(writer, command.cold);
-  },
-  read: (reader) => ({
-    type: 'restoreLink',
-    dedup: readDedup(reader),
-    code: reader.text(),
-    revision: readOptionalNumber(reader),
-    ifRevision: readOptionalNumber(reader),
-    cold: readColdLookup(reader),
-  }),
+  // The creator must be in the log entry, because watches that filter by creator cannot get it from a tombstone.
   problem: (command) =>
-    // The creator must be in the log entry, because watches that filter by creator cannot get it from a tombstone.
-    (command.ifCreator === undefined ? 'ifCreator is required' : undefined) ??
-    dedupProblem(command.dedup) ??
-    codeProblem(command.code) ??
-    numberProblem('revision', command.revision) ??
-    numberProblem('ifRevision', command.ifRevision) ??
-    extensionProblem(command),
+    command.ifCreator === undefined ? 'ifCreator is required' : (codec.problem(command) ?? extensionProblem(command)),
+  withDestinations: (command) => ({ destinations: {}, ...command }),
   links: {
     ...changesLink,
     newOwners: ({ code, ifCreator }) => (ifCreator === undefined ? [] : [{ code, creatorId: ifCreator }]),

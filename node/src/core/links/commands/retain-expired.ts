@@ -5,13 +5,13 @@
 import { unownedCreatorId } from '@shortlink/common/links/link-status.ts';
 import { nextRevision } from '../../statemachine/commands/base/apply-context.ts';
 import type { ApplyContext } from '../../statemachine/commands/base/apply-context.ts';
-import { readColdLookup, writeColdLookup } from '../../statemachine/commands/base/cold-lookup.ts';
+import { coldField } from '../../statemachine/commands/base/cold-lookup.ts';
 import type { CommandSpec } from '../../statemachine/commands/base/command-spec.ts';
-import { numberProblem } from '../../statemachine/commands/base/field-problems.ts';
+import { numberField } from '../../statemachine/commands/base/field-problems.ts';
 import type { CommandResult } from '../../statemachine/results/command-result.ts';
-import { readOptionalNumber, writeOptionalNumber } from '../../statemachine/rows/wire-fields.ts';
+import { commandCodec, field } from '../../statemachine/rows/fields.ts';
+import type { ValueOf } from '../../statemachine/rows/fields.ts';
 import { coldExpiryLevel } from '../../stored-levels.ts';
-import { codeProblem } from '../codes/link-code.ts';
 import { withAttributeChanges } from '../rows/attribute-block.ts';
 import { withBlock } from '../rows/blocked-link.ts';
 import { isExpired, linkIn, remainsOf } from '../rows/link-row.ts';
@@ -19,31 +19,21 @@ import type { DeadLink } from '../rows/link-row.ts';
 import { freshLink } from '../rows/link.ts';
 import type { Link } from '../rows/link.ts';
 import { findVersions } from './history-rows.ts';
-import { extensionProblem, linkChangeSpec } from './link-extension.ts';
-import type { LinkChange } from './link-extension.ts';
+import { codeField, linkChangeWith } from './link-extension.ts';
+import type { LinkExtension } from './link-extension.ts';
 import { findLink, keepLink, putLinkRow } from './link-rows.ts';
 
-export interface RetainExpired extends Omit<LinkChange, 'attributes' | 'ifCreator'> {
-  readonly type: 'retainExpired';
+export interface RetainExpired extends ValueOf<typeof codec>, Omit<LinkExtension, 'attributes' | 'ifCreator'> {}
+const codec = commandCodec('retainExpired', {
+  code: codeField,
   /** How long a link is kept after its expiry, in shard time. Undefined means indefinitely. */
-  readonly keepMs: number | undefined;
-}
+  keepMs: field.optional(numberField),
+  cold: coldField,
+});
 
 export const retainExpired: CommandSpec<RetainExpired> = {
-  ...linkChangeSpec,
+  ...linkChangeWith(codec),
   number: 49,
-  write(writer, { code, keepMs, cold }) {
-    writeOptionalNumber(writer.text(code), keepMs);
-    writeColdLookup(writer, cold);
-  },
-  read: (reader) => ({
-    type: 'retainExpired',
-    code: reader.text(),
-    keepMs: readOptionalNumber(reader),
-    cold: readColdLookup(reader),
-  }),
-  problem: (command) =>
-    codeProblem(command.code) ?? numberProblem('keepMs', command.keepMs) ?? extensionProblem(command),
   // Visitors and watches already see the link as expired.
   links: undefined,
   adds: () => undefined,

@@ -2,25 +2,22 @@
 // Specifies the reads of all links of a shard in code order, from RocksDB and chunks.
 import { fromUtf8, keyAfter } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import type { ReadSpec, ResultSpec } from '../../statemachine/reads/base/read-spec.ts';
+import type { ReadSpec } from '../../statemachine/reads/base/read-spec.ts';
+import { readCodecs } from '../../statemachine/reads/base/reads.ts';
 import type { ReadOpOf, ReadResultOf, RemovedCode } from '../../statemachine/reads/base/reads.ts';
 import { scanRows } from '../../statemachine/reads/base/tiers.ts';
 import { linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
-import { readList, readOptional, readPositive, writeList, writeOptional } from '../../statemachine/rows/wire-fields.ts';
 import type { HotPage, HotScan } from '../../statemachine/state/generations.ts';
 import type { StateRow } from '../../statemachine/state/state-reader.ts';
 import { decodeLinkRow, expiredUrlOf, isExpired } from '../rows/link-row.ts';
-import { readDeadReason, readLink, writeDeadReason, writeLink } from '../rows/link.ts';
 import type { Link } from '../rows/link.ts';
-import { readSieve, rowTest, writeSieve } from './link-sieve.ts';
+import { rowTest } from './link-sieve.ts';
 
 /** The work budget of a read with a sieve, for the chunks and for RocksDB each. */
 const examinedRowsMax = 5000;
 
 export const linkRangeRead: ReadSpec<ReadOpOf<'linkRange'>> = {
-  number: 10,
-  write: (writer, { after, limit }) => void writer.text(after).varint(limit),
-  read: (reader) => ({ type: 'linkRange', after: reader.text(), limit: readPositive(reader, 'limit') }),
+  ...readCodecs.linkRange,
   revealedLink: () => 'any',
   execute({ after, limit }, tiers, { state }) {
     const scan = scanAfter(after, Math.min(limit, limits.rangePageMaxRows));
@@ -29,14 +26,7 @@ export const linkRangeRead: ReadSpec<ReadOpOf<'linkRange'>> = {
 };
 
 export const sievedLinksRead: ReadSpec<ReadOpOf<'sievedLinks'>> = {
-  number: 83,
-  write: (writer, { after, limit, sieve }) => writeSieve(writer.text(after).varint(limit), sieve),
-  read: (reader) => ({
-    type: 'sievedLinks',
-    after: reader.text(),
-    limit: readPositive(reader, 'limit'),
-    sieve: readSieve(reader),
-  }),
+  ...readCodecs.sievedLinks,
   revealedLink: () => 'any',
   execute({ after, limit, sieve }, tiers, { state }) {
     const page = scanRows(tiers, namespaces.link, scanAfter(after, examinedRowsMax), { sieve, matchesMax: limit });
@@ -74,26 +64,3 @@ function rangeOf(page: HotPage, nowMs: number): ReadResultOf<'linkRange'> {
   }
   return { kind: 'linkRange', links, removed, next: nextOf(page) };
 }
-
-export const linkRangeResult: ResultSpec<ReadResultOf<'linkRange'>> = {
-  number: 13,
-  write(writer, { links, removed, next }) {
-    writeList(writer, links, writeLink);
-    writeList(writer, removed, (_, { code, reason, timeMs, expiredUrl }) => {
-      writeDeadReason(writer.text(code), reason);
-      writeOptional(writer.varint(timeMs), expiredUrl, (url) => writer.text(url));
-    });
-    writeOptional(writer, next, (code) => writer.text(code));
-  },
-  read: (reader) => ({
-    kind: 'linkRange',
-    links: readList(reader, readLink),
-    removed: readList(reader, () => ({
-      code: reader.text(),
-      reason: readDeadReason(reader),
-      timeMs: reader.varint(),
-      expiredUrl: readOptional(reader, () => reader.text()),
-    })),
-    next: readOptional(reader, () => reader.text()),
-  }),
-};

@@ -1,29 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the reads of one link and of a creator's links.
-import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
-import { fitsUtf8 } from '@shortlink/common/bytes.ts';
-import { limits } from '@shortlink/common/limits.ts';
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import { levelOf, stoppingBanLevel } from '../../cluster/cluster-map.ts';
 import type { ClusterMap } from '../../cluster/cluster-map.ts';
 import type { ReadSpec, ResultSpec } from '../../statemachine/reads/base/read-spec.ts';
+import { readCodecs } from '../../statemachine/reads/base/reads.ts';
 import type { ReadOpOf, ReadResultOf } from '../../statemachine/reads/base/reads.ts';
 import { getRow, getRows } from '../../statemachine/reads/base/tiers.ts';
 import type { Tiers } from '../../statemachine/reads/base/tiers.ts';
 import { linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
-import {
-  readFlag,
-  readName,
-  writeFlag,
-  readList,
-  readOptional,
-  readOptionalNumber,
-  readPositive,
-  writeList,
-  writeOptional,
-  writeOptionalNumber,
-} from '../../statemachine/rows/wire-fields.ts';
+import { readFlag, readName, writeFlag } from '../../statemachine/rows/wire-fields.ts';
 import { decodeLinkRow, expiredUrlOf, isBlocked, isExpired, linkIn } from '../rows/link-row.ts';
 import { deadReasons, readLink, writeLink } from '../rows/link.ts';
 import type { DeadReason } from '../rows/link.ts';
@@ -144,9 +130,7 @@ export const goneResult: ResultSpec<ReadResultOf<'gone'>> = {
 };
 
 export const linkBlockRead: ReadSpec<ReadOpOf<'linkBlock'>> = {
-  number: 66,
-  write: (writer, { code }) => void writer.text(code),
-  read: (reader) => ({ type: 'linkBlock', code: reader.text() }),
+  ...readCodecs.linkBlock,
   revealedLink: ({ code }) => ({ code }),
   routingKey: ({ code }) => linkSuffix(code),
   execute({ code }, tiers) {
@@ -155,75 +139,20 @@ export const linkBlockRead: ReadSpec<ReadOpOf<'linkBlock'>> = {
   },
 };
 
-export const linkBlockResult: ResultSpec<ReadResultOf<'linkBlock'>> = {
-  number: 66,
-  write: (writer, result) => writeFlag(writer, result.isBlocked),
-  read: (reader) => ({ kind: 'linkBlock', isBlocked: readFlag(reader) }),
-};
-
 export const linksRead: ReadSpec<ReadOpOf<'links'>> = {
-  number: 2,
-  write(writer, { creatorId, afterRevision, limit }) {
-    writer.text(creatorId).varint(afterRevision).varint(limit);
-  },
-  read(reader) {
-    const creatorId = readCreatorId(reader);
-    const afterRevision = reader.varint();
-    if (afterRevision === Number.MAX_SAFE_INTEGER) throw new DecodeError('there is no revision after 2^53 - 1');
-    return { type: 'links', creatorId, afterRevision, limit: readPositive(reader, 'limit') };
-  },
+  ...readCodecs.links,
   revealedLink: () => 'any',
   execute: (operation, tiers, { state }) => listLinks(tiers, operation, state.timeMs),
 };
 
-export const linksResult: ResultSpec<ReadResultOf<'links'>> = {
-  number: 4,
-  write(writer, { links, nextRevision }) {
-    writeList(writer, links, writeLink);
-    writeOptionalNumber(writer, nextRevision);
-  },
-  read: (reader) => ({ kind: 'links', links: readList(reader, readLink), nextRevision: readOptionalNumber(reader) }),
-};
-
 export const linksByTimeRead: ReadSpec<ReadOpOf<'linksByTime'>> = {
-  number: 52,
-  write: (writer, { creatorId, after, limit }) => void writer.text(creatorId).bytes(after).varint(limit),
-  read(reader) {
-    const creatorId = readCreatorId(reader);
-    return { type: 'linksByTime', creatorId, after: reader.bytes(), limit: readPositive(reader, 'limit') };
-  },
+  ...readCodecs.linksByTime,
   revealedLink: () => 'any',
   execute: (operation, tiers, { state }) => listLinksByTime(tiers, operation, state.timeMs),
 };
 
 export const newestLinksRead: ReadSpec<ReadOpOf<'newestLinks'>> = {
-  number: 74,
-  write: (writer, { creatorId, before, limit }) => void writer.text(creatorId).bytes(before).varint(limit),
-  read(reader) {
-    const creatorId = readCreatorId(reader);
-    return { type: 'newestLinks', creatorId, before: reader.bytes(), limit: readPositive(reader, 'limit') };
-  },
+  ...readCodecs.newestLinks,
   revealedLink: () => 'any',
   execute: (operation, tiers, { state }) => listNewestLinks(tiers, operation, state.timeMs),
-};
-
-/** A longer ID does not fit in a key of the creator index. */
-function readCreatorId(reader: ByteReader): string {
-  const creatorId = reader.text();
-  if (!fitsUtf8(creatorId, limits.creatorIdMaxBytes))
-    throw new DecodeError(`creatorId must have at most ${limits.creatorIdMaxBytes} bytes`);
-  return creatorId;
-}
-
-export const linksByTimeResult: ResultSpec<ReadResultOf<'linksByTime'>> = {
-  number: 53,
-  write(writer, { links, next }) {
-    writeList(writer, links, writeLink);
-    writeOptional(writer, next, (position) => writer.bytes(position));
-  },
-  read: (reader) => ({
-    kind: 'linksByTime',
-    links: readList(reader, readLink),
-    next: readOptional(reader, () => reader.bytes()),
-  }),
 };

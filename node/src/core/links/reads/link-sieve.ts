@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Selects the rows that a scan of all links returns. The cold thread applies the same test as the read itself, so that
 // most rows never leave that thread (docs/spec/chunk-lifecycle.md).
-import { DecodeError } from '@shortlink/common/byte-reader.ts';
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
-import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import { hostNameOf, hostnameOf } from '@shortlink/common/links/host-names.ts';
@@ -11,13 +8,9 @@ import { canonicalPattern, matchesPattern } from '@shortlink/common/links/host-p
 import { isAliasUrl } from '@shortlink/common/links/link-aliases.ts';
 import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
 import type { LinkSieve } from '../../statemachine/reads/base/cold-overlay.ts';
-import { readList, writeList } from '../../statemachine/rows/wire-fields.ts';
 import type { StateRow } from '../../statemachine/state/state-reader.ts';
 import { decodeLinkRow } from '../rows/link-row.ts';
 import type { Link } from '../rows/link.ts';
-
-/** The index of a kind is its number on the wire. */
-const kinds: readonly LinkSieve['kind'][] = ['host', 'domain', 'tag', 'recorded'];
 
 /** Every tombstone passes unless its code rules it out, because the link's last state is in its history. */
 export function rowTest({ kind, values }: LinkSieve): (row: StateRow) => boolean {
@@ -34,15 +27,4 @@ function linkTest(kind: Exclude<LinkSieve['kind'], 'domain'>, values: readonly s
   if (kind === 'recorded') return ({ url, externalId }) => isAliasUrl(url) || externalId !== undefined;
   const patterns = new Set(values.map(canonicalPattern));
   return (link) => destinationsOf(link).some(({ url }) => matchesPattern(patterns, hostNameOf(hostnameOf(url))));
-}
-
-export function writeSieve(writer: ByteWriter, { kind, values }: LinkSieve): void {
-  writeList(writer.uint8(kinds.indexOf(kind)), values, (_, value) => writer.text(value));
-}
-
-/** @throws DecodeError */
-export function readSieve(reader: ByteReader): LinkSieve {
-  const kind = kinds[reader.uint8()];
-  if (kind === undefined) throw new DecodeError('unknown kind of link sieve');
-  return { kind, values: readList(reader, () => reader.text()) };
 }

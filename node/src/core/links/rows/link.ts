@@ -5,6 +5,7 @@ import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { LinkAttributes } from '@shortlink/common/links/link-attributes.ts';
+import type { Field } from '../../statemachine/rows/fields.ts';
 import { readName, readOptionalNumber, writeOptional } from '../../statemachine/rows/wire-fields.ts';
 import { decodeAttributes, encodeAttributes } from './attribute-block.ts';
 
@@ -70,6 +71,8 @@ export function readLink(reader: ByteReader): Link {
   const link = { code, url, creatorId, createdAtMs, updatedAtMs, expiresAtMs, disabled, createRevision, revision };
   return (flags & flagBits.hasAttributes) === 0 ? link : decodeAttributes(reader.bytes(), link);
 }
+
+export const linkField: Field<Link> = { write: writeLink, read: readLink };
 
 export function writeDeadReason(writer: ByteWriter, reason: DeadReason): void {
   writer.uint8(deadReasons.indexOf(reason));

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
+import { commandCodec } from '../rows/fields.ts';
+import type { ValueOf } from '../rows/fields.ts';
 import type { CommandSpec } from './base/command-spec.ts';
-import { numberProblem } from './base/field-problems.ts';
+import { numberField } from './base/field-problems.ts';
 
 /** Lowers shard time to the leader's clock, once for each correction in the cluster map. */
-export interface CorrectTime {
-  readonly type: 'correctTime';
+export interface CorrectTime extends ValueOf<typeof codec> {}
+const codec = commandCodec('correctTime', {
   /** The offset in the cluster map. */
-  readonly offsetMs: number;
-}
+  offsetMs: numberField,
+});
 
 export const correctTime: CommandSpec<CorrectTime> = {
+  ...codec,
   number: 90,
-  write: (writer, { offsetMs }) => void writer.varint(offsetMs),
-  read: (reader) => ({ type: 'correctTime', offsetMs: reader.varint() }),
-  problem: ({ offsetMs }) => numberProblem('offsetMs', offsetMs),
   rows: () => [],
   links: undefined,
   adds: () => undefined,

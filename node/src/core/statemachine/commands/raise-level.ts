@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { firstLevel, newestLevel, releaseFor } from '@shortlink/common/levels.ts';
+import { commandCodec, field } from '../rows/fields.ts';
+import type { ValueOf } from '../rows/fields.ts';
 import type { CommandSpec } from './base/command-spec.ts';
 
 /**
  * Raises the shard's feature level, so that all replicas switch formats and behaviour at the same log index. The leader
  * proposes this command only after the cluster's level has been raised, so every node can decode it.
  */
-export interface RaiseLevel {
-  readonly type: 'raiseLevel';
-  readonly to: number;
-}
+export interface RaiseLevel extends ValueOf<typeof codec> {}
+const codec = commandCodec('raiseLevel', {
+  to: field.checked(field.varint, (to) => (to > firstLevel ? undefined : `cannot raise the feature level to ${to}`)),
+});
 
 export const raiseLevel: CommandSpec<RaiseLevel> = {
+  ...codec,
   number: 22,
-  write: (writer, { to }) => void writer.varint(to),
-  read: (reader) => ({ type: 'raiseLevel', to: reader.varint() }),
-  problem: ({ to }) => (to > firstLevel ? undefined : `cannot raise the feature level to ${to}`),
   rows: () => [],
   links: undefined,
   adds: () => undefined,

@@ -6,29 +6,16 @@ import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { readTexts, writeTexts } from '../../lifecycle/fields-codec.ts';
 import { pointNamespaces, shardStateKey } from '../rows/keys.ts';
-import {
-  readFlag,
-  readList,
-  readOptional,
-  readOptionalNumber,
-  writeFlag,
-  writeList,
-  writeOptional,
-  writeOptionalNumber,
-} from '../rows/wire-fields.ts';
+import { readFlag, readList, readOptional, writeFlag, writeList, writeOptional } from '../rows/wire-fields.ts';
 import { decodeShardState } from '../state/shard-state.ts';
 import type { ChangedPoint } from './base/change-log.ts';
 import type { ReadContext, ReadSpec, ResultSpec } from './base/read-spec.ts';
+import { readCodecs } from './base/reads.ts';
 import type { ChangedRow, ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './base/reads.ts';
 import { readChangedRows } from './changed-rows.ts';
 
 export const changesRead: ReadSpec<ReadOpOf<'changes'>> = {
-  number: 6,
-  write(writer, { after, withOwners }) {
-    writeOptionalNumber(writer, after);
-    writeFlag(writer, withOwners);
-  },
-  read: (reader) => ({ type: 'changes', after: readOptionalNumber(reader), withOwners: readFlag(reader) }),
+  ...readCodecs.changes,
   revealedLink: () => 'none',
   execute: ({ after, withOwners }, _tiers, { log }) => ({
     kind: 'changes',
@@ -53,9 +40,7 @@ export const changesResult: ResultSpec<ReadResultOf<'changes'>> = {
 };
 
 export const entryChecksumRead: ReadSpec<ReadOpOf<'entryChecksum'>> = {
-  number: 90,
-  write: (writer, { index }) => void writer.varint(index),
-  read: (reader) => ({ type: 'entryChecksum', index: reader.varint() }),
+  ...readCodecs.entryChecksum,
   revealedLink: () => 'none',
   execute: ({ index }, _tiers, { log }) => ({
     kind: 'entryChecksum',
@@ -63,16 +48,8 @@ export const entryChecksumRead: ReadSpec<ReadOpOf<'entryChecksum'>> = {
   }),
 };
 
-export const entryChecksumResult: ResultSpec<ReadResultOf<'entryChecksum'>> = {
-  number: 90,
-  write: (writer, { checksum }) => writeOptionalNumber(writer, checksum),
-  read: (reader) => ({ kind: 'entryChecksum', checksum: readOptionalNumber(reader) }),
-};
-
 export const changedRowsRead: ReadSpec<ReadOpOf<'changedRows'>> = {
-  number: 9,
-  write: (writer, { after, withOwners }) => writeFlag(writer.varint(after), withOwners),
-  read: (reader) => ({ type: 'changedRows', after: reader.varint(), withOwners: readFlag(reader) }),
+  ...readCodecs.changedRows,
   revealedLink: () => 'any',
   execute(operation, _tiers, context, executeHot) {
     const log = defined(context.log, 'log of the replica');

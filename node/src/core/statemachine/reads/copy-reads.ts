@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Specifies the reads that a split or merge uses to copy a shard.
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
+import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { earlierPlace } from '../commands/events/record-runs.ts';
 import { dedupKeysOf, specOf } from '../commands/table.ts';
@@ -19,6 +19,7 @@ import {
 } from '../rows/wire-fields.ts';
 import { decodeShardState, encodeShardState } from '../state/shard-state.ts';
 import type { ReadContext, ReadSpec, ResultSpec } from './base/read-spec.ts';
+import { readCodecs } from './base/reads.ts';
 import type { ReadOpOf, ReadResultOf, TouchedByLog, WantedRows } from './base/reads.ts';
 import { readCopies } from './read-copies.ts';
 
@@ -31,9 +32,7 @@ const touchedMaxRows = 2000;
 const touchedMaxBytes = 1024 * 1024;
 
 export const copyStateRead: ReadSpec<ReadOpOf<'copyState'>> = {
-  number: 50,
-  write: (writer, { after }) => writeOptionalNumber(writer, after),
-  read: (reader) => ({ type: 'copyState', after: readOptionalNumber(reader) }),
+  ...readCodecs.copyState,
   // Delay the response until the `close` command is released (docs/spec/read-leases.md), which happens only after all
   // of the shard's read leases have ended (SP-I3).
   revealedLink: ({ after }) => (after === undefined ? 'none' : 'any'),

@@ -20,8 +20,11 @@ export function decodeReadOp(bytes: Uint8Array): ReadOp {
   const reader = new ByteReader(bytes);
   expectVersion(reader, formatVersion, 'read operation');
   const number = reader.uint8();
-  const operation = readSpecsByNumber.get(number)?.read(reader);
-  if (operation === undefined) throw new DecodeError(`read operation of unknown type ${number}`);
+  const spec = readSpecsByNumber.get(number);
+  if (spec === undefined) throw new DecodeError(`read operation of unknown type ${number}`);
+  const operation = spec.read(reader);
+  const problem = spec.problem?.(operation);
+  if (problem !== undefined) throw new DecodeError(problem);
   reader.end();
   return operation;
 }

@@ -5,25 +5,15 @@ import { limits } from '@shortlink/common/limits.ts';
 import { namespaces } from '../rows/keys.ts';
 import { decodeRecordRow, recordIdOf, recordKinds, recordTimeMs, unexpired } from '../rows/record-row.ts';
 import { routingKeyOfRow } from '../rows/row-owner.ts';
-import {
-  readList,
-  readOptional,
-  readOptionalNumber,
-  readPositive,
-  writeList,
-  writeOptional,
-  writeOptionalNumber,
-} from '../rows/wire-fields.ts';
 import type { HotScan } from '../state/generations.ts';
-import type { ReadContext, ReadSpec, ResultSpec } from './base/read-spec.ts';
+import type { ReadContext, ReadSpec } from './base/read-spec.ts';
+import { readCodecs } from './base/reads.ts';
 import type { ReadOpOf, ReadResultOf, RecordEntry } from './base/reads.ts';
 import { getRow, getRows, scanRows } from './base/tiers.ts';
 import type { Tiers } from './base/tiers.ts';
 
 export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
-  number: 11,
-  write: (writer, { key }) => void writer.bytes(key),
-  read: (reader) => ({ type: 'record', key: reader.bytes() }),
+  ...readCodecs.record,
   revealedLink: () => 'none',
   routingKey: ({ key }) => routingKeyOfRow(namespaces.record, key),
   execute: ({ key }, tiers, { state }) => ({
@@ -39,49 +29,23 @@ export const recordRead: ReadSpec<ReadOpOf<'record'>> = {
 };
 
 export const recordsRead: ReadSpec<ReadOpOf<'records'>> = {
-  number: 12,
-  write: (writer, { gte, limit }) => void writer.bytes(gte).varint(limit),
-  read: (reader) => ({ type: 'records', gte: reader.bytes(), limit: readPositive(reader, 'limit') }),
+  ...readCodecs.records,
   revealedLink: () => 'none',
   execute: ({ gte, limit }, tiers, { state }) =>
     readPage(tiers, { gte, lt: prefixEnd(gte.subarray(0, 1)), limit }, state),
 };
 
 export const recordRangeRead: ReadSpec<ReadOpOf<'recordRange'>> = {
-  number: 34,
-  write: (writer, { gte, lt }) => void writer.bytes(gte).bytes(lt),
-  read: (reader) => ({ type: 'recordRange', gte: reader.bytes(), lt: reader.bytes() }),
+  ...readCodecs.recordRange,
   revealedLink: () => 'none',
   execute: ({ gte, lt }, tiers, { state }) => readPage(tiers, { gte, lt, limit: Infinity }, state),
 };
 
 export const storedRecordsRead: ReadSpec<ReadOpOf<'storedRecords'>> = {
-  number: 35,
-  write: (writer, { gte, lt }) => void writer.bytes(gte).bytes(lt),
-  read: (reader) => ({ type: 'storedRecords', gte: reader.bytes(), lt: reader.bytes() }),
+  ...readCodecs.storedRecords,
   revealedLink: () => 'none',
   execute: ({ gte, lt }, tiers, { state }) =>
     readPage(tiers, { gte, lt, limit: Infinity }, { ...state, timeMs: 0, heldAtMs: undefined }),
-};
-
-export const recordsResult: ResultSpec<ReadResultOf<'records'>> = {
-  number: 14,
-  write(writer, { records, next }) {
-    writeList(writer, records, (_, { id, value, revision, expiresAtMs }) =>
-      writeOptionalNumber(writer.text(id).bytes(value).varint(revision), expiresAtMs),
-    );
-    writeOptional(writer, next, (id) => writer.text(id));
-  },
-  read: (reader) => ({
-    kind: 'records',
-    records: readList(reader, () => ({
-      id: reader.text(),
-      value: reader.bytes(),
-      revision: reader.varint(),
-      expiresAtMs: readOptionalNumber(reader),
-    })),
-    next: readOptional(reader, () => reader.text()),
-  }),
 };
 
 function entriesOf(key: Uint8Array, row: Uint8Array | undefined, state: ReadContext['state']): RecordEntry[] {

@@ -1,39 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists all reads and results. To add one, declare its type in `reads.ts`, write its `ReadSpec`, and add a line here.
+// Lists all reads and results. To add one, list its fields in `base/reads.ts`, write its `ReadSpec`, and add a line here.
 import { assert } from '@shortlink/common/assert.ts';
-import { linkHistoryRead, linkHistoryResult, trashRead, trashResult } from '../../links/reads/history-reads.ts';
-import { linkRangeRead, linkRangeResult, sievedLinksRead } from '../../links/reads/link-range-reads.ts';
+import { linkHistoryRead, trashRead } from '../../links/reads/history-reads.ts';
+import { linkRangeRead, sievedLinksRead } from '../../links/reads/link-range-reads.ts';
 import {
   goneResult,
   linkBlockRead,
-  linkBlockResult,
   linkRead,
+  linkRedirectRead,
   linkResult,
   linksByTimeRead,
-  linksByTimeResult,
   linksRead,
-  linksResult,
-  linkRedirectRead,
   linkVisitRead,
   newestLinksRead,
 } from '../../links/reads/link-reads.ts';
 import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
+import { readResultCodecs } from './base/reads.ts';
 import type { ReadOp, ReadOpOf, ReadResult, ReadResultOf } from './base/reads.ts';
-import {
-  changedRowsRead,
-  changedRowsResult,
-  changesRead,
-  changesResult,
-  entryChecksumRead,
-  entryChecksumResult,
-} from './change-reads.ts';
+import { changedRowsRead, changedRowsResult, changesRead, changesResult, entryChecksumRead } from './change-reads.ts';
 import { copyRowsRead, copyRowsResult, copyStateRead, copyStateResult } from './copy-reads.ts';
 import { eventsRead, eventsResult, runEventRead } from './event-reads.ts';
-import { kvGetRead, kvRangeRead, kvRangeResult, kvResult } from './kv-reads.ts';
-import { recordRangeRead, recordRead, recordsRead, recordsResult, storedRecordsRead } from './record-reads.ts';
-import { coldResult, lifecycleRead, lifecycleResult, movedResult, notFoundResult } from './shard-reads.ts';
-import { streamRead, streamReadResult, streamsRead, streamsResult } from './stream-reads.ts';
-import { uncollectedRead, uncollectedResult } from './uncollected-reads.ts';
+import { kvGetRead, kvRangeRead, kvRangeResult } from './kv-reads.ts';
+import { recordRangeRead, recordRead, recordsRead, storedRecordsRead } from './record-reads.ts';
+import { lifecycleRead } from './shard-reads.ts';
+import { streamRead, streamsRead } from './stream-reads.ts';
+import { uncollectedRead } from './uncollected-reads.ts';
 
 const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
   link: linkRead,
@@ -67,29 +58,14 @@ const reads: { readonly [Type in ReadOp['type']]: ReadSpec<ReadOpOf<Type>> } = {
 };
 
 const results: { readonly [Kind in ReadResult['kind']]: ResultSpec<ReadResultOf<Kind>> } = {
+  ...readResultCodecs,
   link: linkResult,
-  linkBlock: linkBlockResult,
   gone: goneResult,
-  links: linksResult,
-  linksByTime: linksByTimeResult,
-  linkRange: linkRangeResult,
-  kv: kvResult,
   kvRange: kvRangeResult,
-  records: recordsResult,
-  linkHistory: linkHistoryResult,
-  trash: trashResult,
-  uncollected: uncollectedResult,
   events: eventsResult,
-  streamRead: streamReadResult,
-  streams: streamsResult,
-  lifecycle: lifecycleResult,
   copyState: copyStateResult,
   copyRows: copyRowsResult,
-  moved: movedResult,
-  notFound: notFoundResult,
-  cold: coldResult,
   changes: changesResult,
-  entryChecksum: entryChecksumResult,
   changedRows: changedRowsResult,
 };
 

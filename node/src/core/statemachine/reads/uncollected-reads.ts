@@ -5,17 +5,15 @@ import { compareBytes, emptyBytes, keyAfter } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { decodeIndexRow } from '../rows/index-row.ts';
 import { expiryIndexSuffix, namespaces } from '../rows/keys.ts';
-import { readList, readOptional, writeList, writeOptional } from '../rows/wire-fields.ts';
-import type { ReadSpec, ResultSpec } from './base/read-spec.ts';
-import type { ReadOpOf, ReadResultOf } from './base/reads.ts';
+import type { ReadSpec } from './base/read-spec.ts';
+import { readCodecs } from './base/reads.ts';
+import type { ReadOpOf } from './base/reads.ts';
 import { scanRows } from './base/tiers.ts';
 
 const indexScanRows = 1000;
 
 export const uncollectedRead: ReadSpec<ReadOpOf<'uncollected'>> = {
-  number: 72,
-  write: (writer, { gte }) => void writer.bytes(gte),
-  read: (reader) => ({ type: 'uncollected', gte: reader.bytes() }),
+  ...readCodecs.uncollected,
   revealedLink: () => 'none',
   execute({ gte }, tiers, { state }) {
     const lt = expiryIndexSuffix(state.timeMs + 1, emptyBytes);
@@ -26,17 +24,4 @@ export const uncollectedRead: ReadSpec<ReadOpOf<'uncollected'>> = {
     const codes = rows.flatMap(({ value }) => decodeIndexRow(value) ?? []);
     return { kind: 'uncollected', codes, next: last && keyAfter(last.key) };
   },
-};
-
-export const uncollectedResult: ResultSpec<ReadResultOf<'uncollected'>> = {
-  number: 72,
-  write(writer, { codes, next }) {
-    writeList(writer, codes, (_, code) => writer.text(code));
-    writeOptional(writer, next, (position) => writer.bytes(position));
-  },
-  read: (reader) => ({
-    kind: 'uncollected',
-    codes: readList(reader, () => reader.text()),
-    next: readOptional(reader, () => reader.bytes()),
-  }),
 };

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Revision } from '@shortlink/common/ids.ts';
-import type { IgnoreReason } from '../../lifecycle/transitions.ts';
-import type { DeadReason, Link } from '../../links/rows/link.ts';
-import type { StreamResult } from './stream-result.ts';
+import { readTexts, writeTexts } from '../../lifecycle/fields-codec.ts';
+import { ignoreReasons } from '../../lifecycle/transitions.ts';
+import { deadReasons } from '../../links/rows/link.ts';
+import type { Link } from '../../links/rows/link.ts';
+import { field, variantCodecs } from '../rows/fields.ts';
+import type { Field, ValueOf, VariantOf } from '../rows/fields.ts';
+import { streamResultFields } from './stream-result.ts';
 
 /** The result of `createLinks`, without the fields that are already in the command. */
 export interface CreatedLinks {
@@ -34,12 +38,15 @@ export interface LinkNotCreated {
 export const kvWriteVerdicts = ['done', 'refused', 'lookAgain'] as const;
 
 /** The outcome of one operation in `kvWrites`. */
-export interface KvWriteOutcome {
-  readonly verdict: (typeof kvWriteVerdicts)[number];
-  readonly existed: boolean;
+export interface KvWriteOutcome extends ValueOf<typeof outcomeField> {}
+const outcomeField = field.struct({
+  verdict: field.oneOf(kvWriteVerdicts),
   /** The revision after the write. For a rejected write, the key's current revision, or 0 if the key does not exist. */
-  readonly revision: Revision;
-}
+  revision: field.varint,
+  existed: field.flag,
+});
+
+const namesField: Field<readonly string[]> = { write: writeTexts, read: readTexts };
 
 /** The result of applying one command, such as the new link, or the reason why nothing was changed. */
 export type CommandResult =
@@ -53,36 +60,41 @@ export type CommandResult =
 export type SingleResult =
   | { readonly kind: 'link'; readonly link: Link }
   | { readonly kind: 'linksCreated'; readonly created: CreatedLinks }
-  | { readonly kind: 'deleted'; readonly revision: Revision }
+  | VariantOf<typeof resultCodecs>;
+
+/** The results whose encoding is a list of fields. `result-codec.ts` encodes the others. */
+export const resultCodecs = variantCodecs('kind', {
+  deleted: { number: 2, fields: { revision: field.varint } },
   /** A purge erased a link whose click series has `seriesRevision`. If the series is unknown, the result is `deleted`. */
-  | { readonly kind: 'purged'; readonly revision: Revision; readonly seriesRevision: Revision }
-  | { readonly kind: 'taken'; readonly dead: boolean }
+  purged: { number: 26, fields: { revision: field.varint, seriesRevision: field.varint } },
+  taken: { number: 3, fields: { dead: field.flag } },
   /**
    * The code was taken after the leader generated it, so the leader must generate another code. Not stored for retries.
    */
-  | { readonly kind: 'redraw' }
+  redraw: { number: 4, fields: {} },
   /** The cold check is missing or stale, so the leader must repeat it. Not stored for retries. */
-  | { readonly kind: 'lookAgain' }
+  lookAgain: { number: 15, fields: {} },
   /**
    * The command had no effect, because the shard is closed for resharding or is still being filled. Not stored for
    * retries.
    */
-  | { readonly kind: 'moved' }
-  | { readonly kind: 'notFound' }
-  | { readonly kind: 'versionNotFound' }
-  | { readonly kind: 'blocked' }
+  moved: { number: 50, fields: {} },
+  notFound: { number: 5, fields: {} },
+  versionNotFound: { number: 23, fields: {} },
+  blocked: { number: 24, fields: {} },
   /** The update would combine a redirect status with this option. */
-  | { readonly kind: 'statusConflict'; readonly option: string }
-  | { readonly kind: 'gone'; readonly reason: DeadReason }
-  | { readonly kind: 'revisionMismatch'; readonly actual: Revision }
-  | { readonly kind: 'idempotencyMismatch' }
-  | { readonly kind: 'kv'; readonly revision: Revision; readonly existed: boolean }
-  | { readonly kind: 'kvBatch'; readonly revision: Revision }
-  | { readonly kind: 'kvBatchMismatch'; readonly operation: number; readonly actual: Revision }
-  | { readonly kind: 'kvWrites'; readonly outcomes: readonly KvWriteOutcome[] }
-  | StreamResult
-  | { readonly kind: 'collected' }
-  | { readonly kind: 'lifecycle'; readonly verdict: 'done' | IgnoreReason }
-  | { readonly kind: 'holdings'; readonly kept: readonly string[] }
-  | { readonly kind: 'nothing' }
-  | { readonly kind: 'stateHash'; readonly verdict: 'equal' | 'different' | 'unknown' };
+  statusConflict: { number: 25, fields: { option: field.text } },
+  gone: { number: 6, fields: { reason: field.oneOf(deadReasons) } },
+  revisionMismatch: { number: 7, fields: { actual: field.varint } },
+  idempotencyMismatch: { number: 8, fields: {} },
+  kv: { number: 9, fields: { revision: field.varint, existed: field.flag } },
+  kvBatch: { number: 10, fields: { revision: field.varint } },
+  kvBatchMismatch: { number: 11, fields: { operation: field.varint, actual: field.varint } },
+  kvWrites: { number: 19, fields: { outcomes: field.list(outcomeField) } },
+  stream: { number: 20, fields: streamResultFields },
+  collected: { number: 12, fields: {} },
+  lifecycle: { number: 16, fields: { verdict: field.oneOf(['done', ...ignoreReasons]) } },
+  holdings: { number: 17, fields: { kept: namesField } },
+  nothing: { number: 13, fields: {} },
+  stateHash: { number: 14, fields: { verdict: field.oneOf(['equal', 'different', 'unknown']) } },
+});

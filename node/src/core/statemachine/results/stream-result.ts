@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Defines and encodes the result of a stream write.
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
-import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { readFlag, readName, writeFlag } from '../rows/wire-fields.ts';
+// Defines the result of a stream write.
+import { field } from '../rows/fields.ts';
+import type { Values } from '../rows/fields.ts';
 
 /** The wire format stores the array index, so only append to this list. */
 export const streamVerdicts = [
@@ -38,35 +37,17 @@ export const streamVerdicts = [
 ] as const;
 export type StreamVerdict = (typeof streamVerdicts)[number];
 
-export interface StreamResult {
+export interface StreamResult extends Values<typeof streamResultFields> {
   readonly kind: 'stream';
-  readonly verdict: StreamVerdict;
+}
+export const streamResultFields = {
+  verdict: field.oneOf(streamVerdicts),
   /** The range [first, next) of the message numbers that were written. */
-  readonly first: number;
-  readonly next: number;
-  readonly lineage: number;
-  readonly isClosed: boolean;
+  first: field.varint,
+  next: field.varint,
+  lineage: field.varint,
+  isClosed: field.flag,
   /** The producer's current epoch. */
-  readonly epoch: number;
-  readonly sequence: number;
-}
-
-export function writeStreamResult(writer: ByteWriter, result: StreamResult): void {
-  writer.uint8(streamVerdicts.indexOf(result.verdict)).varint(result.first).varint(result.next).varint(result.lineage);
-  writeFlag(writer, result.isClosed);
-  writer.varint(result.epoch).varint(result.sequence);
-}
-
-/** @throws DecodeError */
-export function readStreamResult(reader: ByteReader): StreamResult {
-  return {
-    kind: 'stream',
-    verdict: readName(reader, streamVerdicts),
-    first: reader.varint(),
-    next: reader.varint(),
-    lineage: reader.varint(),
-    isClosed: readFlag(reader),
-    epoch: reader.varint(),
-    sequence: reader.varint(),
-  };
-}
+  epoch: field.varint,
+  sequence: field.varint,
+};

@@ -1,46 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes per-producer state, which lets a retried batch receive its original result.
-import { ByteReader } from '@shortlink/common/byte-reader.ts';
-import { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { expectVersion } from './wire-fields.ts';
+import { decodeRow, encodeRow, field } from './fields.ts';
+import type { ValueOf } from './fields.ts';
 
-export interface ProducerResult {
-  readonly sequence: number;
+export interface ProducerResult extends ValueOf<typeof resultField> {}
+const resultField = field.struct({
+  sequence: field.varint,
   /** Number of the message after the batch. */
-  readonly next: number;
-}
+  next: field.varint,
+});
 
-export interface ProducerState {
+export interface ProducerState extends ValueOf<typeof stateField> {}
+const stateField = field.struct({
   /**
    * The stream incarnation that this state applies to. A recreated stream ignores the producer state of earlier
    * incarnations.
    */
-  readonly incarnation: number;
-  readonly epoch: number;
+  incarnation: field.varint,
+  epoch: field.varint,
   /** The results of the most recent batches, newest first. */
-  readonly results: readonly ProducerResult[];
-}
+  results: field.list(resultField),
+});
 
 const formatVersion = 1;
 /** The number of results kept per producer. It equals the number of batches that a client may have in flight. */
 const resultsMax = 8;
 
-export function encodeProducer({ incarnation, epoch, results }: ProducerState): Uint8Array {
-  const writer = new ByteWriter().uint8(formatVersion).varint(incarnation).varint(epoch);
-  const kept = results.slice(0, resultsMax);
-  writer.varint(kept.length);
-  for (const { sequence, next } of kept) writer.varint(sequence).varint(next);
-  return writer.finish();
+export function encodeProducer(state: ProducerState): Uint8Array {
+  return encodeRow(formatVersion, stateField, { ...state, results: state.results.slice(0, resultsMax) });
 }
 
 /** @throws DecodeError */
 export function decodeProducer(bytes: Uint8Array): ProducerState {
-  const reader = new ByteReader(bytes);
-  expectVersion(reader, formatVersion, 'producer of a stream');
-  const incarnation = reader.varint();
-  const epoch = reader.varint();
-  const results: ProducerResult[] = [];
-  for (let left = reader.varint(); left > 0; left--) results.push({ sequence: reader.varint(), next: reader.varint() });
-  reader.end();
-  return { incarnation, epoch, results };
+  return decodeRow(formatVersion, stateField, bytes, 'producer of a stream');
 }

@@ -3,43 +3,45 @@
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { compareBytes, copyBytes, prefixEnd } from '@shortlink/common/bytes.ts';
-import type { Revision, ShardId } from '@shortlink/common/ids.ts';
+import type { ShardId } from '@shortlink/common/ids.ts';
 import { readDivision, writeDivision } from '../../lifecycle/division.ts';
 import type { Division } from '../../lifecycle/division.ts';
+import { field } from '../rows/fields.ts';
+import type { ValueOf } from '../rows/fields.ts';
 import { readFlag, readList, readOptional, writeFlag, writeList, writeOptional } from '../rows/wire-fields.ts';
 
 /** Only an open shard executes the commands and reads of clients. */
 export type ServingState = 'open' | 'filling' | 'closed';
 
 /** The progress of copying the rows of one source shard. */
-export interface FillProgress {
-  readonly from: ShardId;
+export interface FillProgress extends ValueOf<typeof fillProgressField> {}
+export const fillProgressField = field.struct({
+  from: field.varint,
   /** The number of `inherit` commands applied so far. Each command takes effect only if it is next in this sequence. */
-  readonly sequence: number;
+  sequence: field.varint,
   /** The rows scanned so far (those before `place`) reflect the source shard's log up to this index. */
-  readonly index: number;
+  index: field.varint,
   /** A lower bound for the source shard's revision at `index`. */
-  readonly revision: Revision;
+  revision: field.varint,
   /** The position at which the scan of the source shard continues. See `copied-row.ts`. */
-  readonly place: Uint8Array;
-  readonly rows: number;
-  readonly bytes: number;
+  place: field.copiedBytes,
+  rows: field.varint,
+  bytes: field.varint,
   /** The source shard's time. */
-  readonly timeMs: number;
-}
+  timeMs: field.varint,
+});
 
 /** The inclusive bounds of all keys that were written in multi-key batches. */
-export interface BatchSpan {
-  readonly least: Uint8Array;
-  readonly greatest: Uint8Array;
-}
+export interface BatchSpan extends ValueOf<typeof batchSpanField> {}
+export const batchSpanField = field.struct({ least: field.copiedBytes, greatest: field.copiedBytes });
 
 /** Keeps the chunks of a source shard in place while a split divides them. A pinned shard merges no chunks. */
-export interface SourcePin {
-  readonly resharding: ShardId;
+export interface SourcePin extends ValueOf<typeof pinField> {}
+export const pinField = field.struct({
+  resharding: field.varint,
   /** True if the shard also retires no generations, so that no row leaves the hot tier. */
-  readonly holdsHotRows: boolean;
-}
+  holdsHotRows: field.flag,
+});
 
 export interface ReshardingState {
   /** Set from a target shard's creation until it opens. */
@@ -88,69 +90,31 @@ export function widenedSpan(span: BatchSpan | undefined, keys: readonly Uint8Arr
 }
 
 export function writeReshardingState(writer: ByteWriter, state: ReshardingState): void {
-  writeOptional(writer, state.fill, (fill) => writeList(writer, fill, writeFillProgress));
+  writeOptional(writer, state.fill, (fill) => writeList(writer, fill, fillProgressField.write));
   writeOptional(writer, state.closure, ({ id, isClosed }) => writeFlag(writer.varint(id), isClosed));
   writeFlag(writer, state.hasTimeIndex === true);
-  writeBatchSpan(writer, state.batchSpan);
+  writeOptional(writer, state.batchSpan, (span) => batchSpanField.write(writer, span));
 }
 
 /** @throws DecodeError */
 export function readReshardingState(reader: ByteReader): ReshardingState {
   return {
-    fill: readOptional(reader, () => readList(reader, readFillProgress)),
+    fill: readOptional(reader, () => readList(reader, fillProgressField.read)),
     closure: readOptional(reader, () => ({ id: reader.varint(), isClosed: readFlag(reader) })),
     hasTimeIndex: readFlag(reader) ? true : undefined,
-    batchSpan: readBatchSpan(reader),
+    batchSpan: readOptional(reader, () => batchSpanField.read(reader)),
   };
 }
 
 export function writeDivisionState(writer: ByteWriter, { pin, division }: ReshardingState): void {
-  writeOptional(writer, pin, (one) => writePin(writer, one));
+  writeOptional(writer, pin, (one) => pinField.write(writer, one));
   writeOptional(writer, division, (one) => writeDivision(writer, one));
 }
 
 /** @throws DecodeError */
 export function readDivisionState(reader: ByteReader): ReshardingState {
   return {
-    pin: readOptional(reader, () => readPin(reader)),
+    pin: readOptional(reader, () => pinField.read(reader)),
     division: readOptional(reader, () => readDivision(reader)),
   };
-}
-
-export function writePin(writer: ByteWriter, { resharding, holdsHotRows }: SourcePin): void {
-  writeFlag(writer.varint(resharding), holdsHotRows);
-}
-
-/** @throws DecodeError */
-export function readPin(reader: ByteReader): SourcePin {
-  return { resharding: reader.varint(), holdsHotRows: readFlag(reader) };
-}
-
-export function writeFillProgress(writer: ByteWriter, progress: FillProgress): void {
-  const { from, sequence, index, revision, place, rows, bytes, timeMs } = progress;
-  writer.varint(from).varint(sequence).varint(index).varint(revision).bytes(place);
-  writer.varint(rows).varint(bytes).varint(timeMs);
-}
-
-/** @throws DecodeError */
-export function readFillProgress(reader: ByteReader): FillProgress {
-  return {
-    from: reader.varint(),
-    sequence: reader.varint(),
-    index: reader.varint(),
-    revision: reader.varint(),
-    place: copyBytes(reader.bytes()),
-    rows: reader.varint(),
-    bytes: reader.varint(),
-    timeMs: reader.varint(),
-  };
-}
-
-export function writeBatchSpan(writer: ByteWriter, span: BatchSpan | undefined): void {
-  writeOptional(writer, span, ({ least, greatest }) => writer.bytes(least).bytes(greatest));
-}
-
-/** @throws DecodeError */
-export function readBatchSpan(reader: ByteReader): BatchSpan | undefined {
-  return readOptional(reader, () => ({ least: copyBytes(reader.bytes()), greatest: copyBytes(reader.bytes()) }));
 }

@@ -2,13 +2,13 @@
 // Detects a diverged replica by comparing its state hash with the leader's. Each replica records the hash after every
 // 64th entry in a ring buffer of rows. The hashes are stored in separate rows because the shard state is rewritten with
 // every batch and should stay small. Like the shard state, the hashes survive restarts and are included in snapshots.
-import { ByteReader } from '@shortlink/common/byte-reader.ts';
-import { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { fromHex, toHex } from '@shortlink/common/bytes.ts';
+import { decodeRow, encodeRow, field } from '../rows/fields.ts';
+import type { Field, ValueOf } from '../rows/fields.ts';
 import { stateHashKey } from '../rows/keys.ts';
 import type { ShardScope } from '../rows/keys.ts';
-import { expectVersion } from '../rows/wire-fields.ts';
 import type { ShardState } from './shard-state.ts';
+import { isStateHash } from './state-hash.ts';
 import type { StateReader } from './state-reader.ts';
 import type { StateTx } from './state-tx.ts';
 
@@ -16,10 +16,14 @@ export const stateHashIntervalEntries = 64;
 const ringSize = 64;
 const formatVersion = 1;
 
-export interface StateHashMark {
-  readonly index: number;
-  readonly hash: string;
-}
+export const hashField: Field<string> = {
+  write: (writer, hash) => writer.raw(fromHex(hash)),
+  read: (reader) => toHex(reader.raw(8)),
+  problem: (hash) => (isStateHash(hash) ? undefined : 'hash is not 16 hexadecimal digits'),
+};
+
+export interface StateHashMark extends ValueOf<typeof markField> {}
+const markField = field.struct({ index: field.varint, hash: hashField });
 
 function ringPositionOf(index: number): number {
   return (index / stateHashIntervalEntries) % ringSize;
@@ -31,7 +35,7 @@ function ringPositionOf(index: number): number {
 export function recordStateHash(state: ShardState, tx: StateTx): void {
   const index = state.appliedIndex;
   if (index % stateHashIntervalEntries !== 0) return;
-  const row = new ByteWriter().uint8(formatVersion).varint(index).raw(fromHex(state.stateHash)).finish();
+  const row = encodeRow(formatVersion, markField, { index, hash: state.stateHash });
   tx.put(stateHashKey(tx.scope, ringPositionOf(index)), row);
 }
 
@@ -43,10 +47,7 @@ function readMark(
   if (index === 0 || index % stateHashIntervalEntries !== 0) return undefined;
   const row = get(stateHashKey(scope, ringPositionOf(index)));
   if (row === undefined) return undefined;
-  const reader = new ByteReader(row);
-  expectVersion(reader, formatVersion, 'state hash row');
-  const mark = { index: reader.varint(), hash: toHex(reader.raw(8)) };
-  reader.end();
+  const mark = decodeRow(formatVersion, markField, row, 'state hash row');
   return mark.index === index ? mark : undefined;
 }
 

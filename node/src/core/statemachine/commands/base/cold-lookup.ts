@@ -2,6 +2,7 @@
 import { assert } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { field } from '../../rows/fields.ts';
 import { readFlag, readOptional, writeFlag } from '../../rows/wire-fields.ts';
 
 /**
@@ -33,6 +34,9 @@ export function readColdLookup(reader: ByteReader): ColdLookupResult | undefined
   if (!readFlag(reader)) return undefined;
   return { version: reader.varint(), prior: readOptional(reader, () => reader.bytes()) };
 }
+
+/** The leader sets this field, so the sender of a command leaves it out. */
+export const coldField = field.omissible({ write: writeColdLookup, read: readColdLookup });
 
 /** The cold check for commands that depend on one row and store the lookup result in a `cold` field. */
 export const coldCheckOfOneRow = {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import type { Field } from '../../rows/fields.ts';
 
 /** Identifies a write by its idempotency key, so that a retry returns the original result. */
 export interface Dedup {
@@ -41,3 +42,5 @@ export function dedupProblem({ key, fingerprint }: Dedup): string | undefined {
   if (fingerprint.length === fingerprintBytes) return undefined;
   return `dedup.fingerprint has ${fingerprint.length} bytes instead of ${fingerprintBytes}`;
 }
+
+export const dedupField: Field<Dedup> = { write: writeDedup, read: readDedup, problem: dedupProblem };

@@ -1,30 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { reshardingLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { Field, ValueOf } from '../../rows/fields.ts';
 import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import { widenedSpan } from '../../state/resharding-state.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { readColdLookup, coldLookupOf, writeColdLookup } from '../base/cold-lookup.ts';
+import { coldLookupOf, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
 import type { ColdLookupResult } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
-import type { Dedup } from '../base/dedup.ts';
-import { findPair, hasRevision, kvRowOf, pairProblem, putPair, removePair } from './kv-rows.ts';
-
-/**
- * Writes and deletes several keys atomically. If any condition fails, no operation takes effect. All keys must be in
- * one shard.
- */
-export interface KvBatch {
-  readonly type: 'kvBatch';
-  readonly dedup: Dedup;
-  readonly operations: readonly KvOperation[];
-}
+import { dedupField } from '../base/dedup.ts';
+import { numberProblem } from '../base/field-problems.ts';
+import { findPair, hasRevision, keyProblem, kvRowOf, putPair, removePair, valueProblem } from './kv-rows.ts';
 
 export interface KvOperation {
   readonly key: Uint8Array;
@@ -35,20 +26,40 @@ export interface KvOperation {
   readonly cold?: ColdLookupResult | undefined;
 }
 
-export const kvBatch: CommandSpec<KvBatch> = {
-  number: 7,
-  write(writer, command) {
-    writeDedup(writer, command.dedup);
-    writer.varint(command.operations.length);
-    for (const { key, value, ifRevision, cold } of command.operations) {
-      writer.bytes(key);
-      writeOptional(writer, value, (bytes) => writer.bytes(bytes));
-      writeOptionalNumber(writer, ifRevision);
-      writeColdLookup(writer, cold);
-    }
+/** Written by hand, because every combined write of a key passes through it. */
+const operationField: Field<KvOperation> = {
+  write(writer, { key, value, ifRevision, cold }) {
+    writeOptional(writer.bytes(key), value, (bytes) => writer.bytes(bytes));
+    writeOptionalNumber(writer, ifRevision);
+    writeColdLookup(writer, cold);
   },
-  read: (reader) => ({ type: 'kvBatch', dedup: readDedup(reader), operations: readOperations(reader) }),
-  problem: ({ dedup, operations }) => dedupProblem(dedup) ?? operationsProblem(operations),
+  read: (reader) => ({
+    key: reader.bytes(),
+    value: readOptional(reader, () => reader.bytes()),
+    ifRevision: readOptionalNumber(reader),
+    cold: readColdLookup(reader),
+  }),
+  problem: ({ key, value, ifRevision }) =>
+    keyProblem(key) ?? (value && valueProblem(value)) ?? numberProblem('ifRevision', ifRevision),
+};
+
+const operationsMax = limits.kvBatchMaxOperations;
+export const operationsField = field.checked(field.list(operationField), ({ length }) =>
+  length === 0 || length > operationsMax
+    ? `a batch must have 1 to ${operationsMax} operations, got ${length}`
+    : undefined,
+);
+
+/**
+ * Writes and deletes several keys atomically. If any condition fails, no operation takes effect. All keys must be in
+ * one shard.
+ */
+export interface KvBatch extends ValueOf<typeof codec> {}
+const codec = commandCodec('kvBatch', { dedup: dedupField, operations: operationsField });
+
+export const kvBatch: CommandSpec<KvBatch> = {
+  ...codec,
+  number: 7,
   rows: ({ operations }) => operations.map(({ key }) => kvRowOf(key)),
   links: undefined,
   adds: ({ operations }) => (operations.some(({ value }) => value !== undefined) ? 'rows' : undefined),
@@ -62,28 +73,6 @@ export const kvBatch: CommandSpec<KvBatch> = {
   },
   apply,
 };
-
-function readOperations(reader: ByteReader): KvOperation[] {
-  const operations: KvOperation[] = [];
-  const count = reader.varint();
-  for (let i = 0; i < count; i++) {
-    const key = reader.bytes();
-    const value = readOptional(reader, () => reader.bytes());
-    operations.push({ key, value, ifRevision: readOptionalNumber(reader), cold: readColdLookup(reader) });
-  }
-  return operations;
-}
-
-function operationsProblem(operations: readonly KvOperation[]): string | undefined {
-  const max = limits.kvBatchMaxOperations;
-  if (operations.length === 0 || operations.length > max)
-    return `a batch must have 1 to ${max} operations, got ${operations.length}`;
-  for (const operation of operations) {
-    const problem = pairProblem(operation);
-    if (problem !== undefined) return problem;
-  }
-  return undefined;
-}
 
 /**
  * Checks all conditions against the state before the batch, then applies the operations in order under one revision. A

@@ -1,42 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 // Deletes a key, optionally conditional on its revision.
-import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
-import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
-import type { ColdLookupResult } from '../base/cold-lookup.ts';
+import { coldCheckOfOneRow, coldField } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
-import type { Dedup } from '../base/dedup.ts';
-import { findPair, hasRevision, kvRowOf, pairProblem, removePair } from './kv-rows.ts';
+import { dedupField } from '../base/dedup.ts';
+import { numberField } from '../base/field-problems.ts';
+import { findPair, hasRevision, keyProblem, kvRowOf, removePair } from './kv-rows.ts';
 
-export interface KvDelete {
-  readonly type: 'kvDelete';
-  readonly dedup: Dedup;
-  readonly key: Uint8Array;
+export interface KvDelete extends ValueOf<typeof codec> {}
+const codec = commandCodec('kvDelete', {
+  dedup: dedupField,
+  key: field.checked(field.bytes, keyProblem),
   /** The required revision of the key. 0 requires that the key does not exist, and undefined skips the check. */
-  readonly ifRevision: Revision | undefined;
-  readonly cold?: ColdLookupResult | undefined;
-}
+  ifRevision: field.optional(numberField),
+  cold: coldField,
+});
 
 export const kvDelete: CommandSpec<KvDelete> = {
+  ...codec,
   number: 6,
-  write(writer, command) {
-    writeDedup(writer, command.dedup);
-    writer.bytes(command.key);
-    writeOptionalNumber(writer, command.ifRevision);
-    writeColdLookup(writer, command.cold);
-  },
-  read: (reader) => ({
-    type: 'kvDelete',
-    dedup: readDedup(reader),
-    key: reader.bytes(),
-    ifRevision: readOptionalNumber(reader),
-    cold: readColdLookup(reader),
-  }),
-  problem: (command) => dedupProblem(command.dedup) ?? pairProblem(command),
   rows: ({ key }) => [kvRowOf(key)],
   links: undefined,
   adds: () => undefined,

@@ -1,44 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the value of a key, optionally conditional on its revision.
-import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
-import { readOptionalNumber, writeOptionalNumber } from '../../rows/wire-fields.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
-import type { ColdLookupResult } from '../base/cold-lookup.ts';
+import { coldCheckOfOneRow, coldField } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
-import type { Dedup } from '../base/dedup.ts';
-import { findPair, hasRevision, kvRowOf, pairProblem, putPair } from './kv-rows.ts';
+import { dedupField } from '../base/dedup.ts';
+import { numberField } from '../base/field-problems.ts';
+import { findPair, hasRevision, keyProblem, kvRowOf, putPair, valueProblem } from './kv-rows.ts';
 
-export interface KvPut {
-  readonly type: 'kvPut';
-  readonly dedup: Dedup;
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
+export interface KvPut extends ValueOf<typeof codec> {}
+const codec = commandCodec('kvPut', {
+  dedup: dedupField,
+  key: field.checked(field.bytes, keyProblem),
+  value: field.checked(field.bytes, valueProblem),
   /** The required revision of the key. 0 requires that the key does not exist, and undefined skips the check. */
-  readonly ifRevision: Revision | undefined;
-  readonly cold?: ColdLookupResult | undefined;
-}
+  ifRevision: field.optional(numberField),
+  cold: coldField,
+});
 
 export const kvPut: CommandSpec<KvPut> = {
+  ...codec,
   number: 5,
-  write(writer, command) {
-    writeDedup(writer, command.dedup);
-    writer.bytes(command.key).bytes(command.value);
-    writeOptionalNumber(writer, command.ifRevision);
-    writeColdLookup(writer, command.cold);
-  },
-  read: (reader) => ({
-    type: 'kvPut',
-    dedup: readDedup(reader),
-    key: reader.bytes(),
-    value: reader.bytes(),
-    ifRevision: readOptionalNumber(reader),
-    cold: readColdLookup(reader),
-  }),
-  problem: (command) => dedupProblem(command.dedup) ?? pairProblem(command),
   rows: ({ key }) => [kvRowOf(key)],
   links: undefined,
   adds: () => 'rows',

@@ -9,7 +9,6 @@ import type { KvRowValue } from '../../rows/kv-row.ts';
 import { findRow, putRow, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { ColdLookupResult } from '../base/cold-lookup.ts';
-import { numberProblem } from '../base/field-problems.ts';
 
 /**
  * The fields of a stored key that a write may depend on. The old value is excluded, because large values are discarded
@@ -54,17 +53,12 @@ export function removePair(context: ApplyContext, key: Uint8Array, revision: Rev
   removeRow(context, namespaces.kv, key, tombstone);
 }
 
-interface PairFields {
-  readonly key: Uint8Array;
-  readonly value?: Uint8Array | undefined;
-  readonly ifRevision: Revision | undefined;
+export function keyProblem({ length }: Uint8Array): string | undefined {
+  const max = limits.kvKeyMaxBytes;
+  return length === 0 || length > max ? `key must be 1 to ${max} bytes, got ${length}` : undefined;
 }
 
-export function pairProblem({ key, value, ifRevision }: PairFields): string | undefined {
-  const { kvKeyMaxBytes, kvValueMaxBytes } = limits;
-  if (key.length === 0 || key.length > kvKeyMaxBytes)
-    return `key must be 1 to ${kvKeyMaxBytes} bytes, got ${key.length}`;
-  if (value !== undefined && value.length > kvValueMaxBytes)
-    return `value must be at most ${kvValueMaxBytes} bytes, got ${value.length}`;
-  return numberProblem('ifRevision', ifRevision);
+export function valueProblem({ length }: Uint8Array): string | undefined {
+  const max = limits.kvValueMaxBytes;
+  return length > max ? `value must be at most ${max} bytes, got ${length}` : undefined;
 }

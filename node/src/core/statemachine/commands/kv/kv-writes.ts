@@ -2,11 +2,13 @@
 // Writes and deletes keys on behalf of several requests. Each operation has its own condition, and succeeds or fails
 // independently of the others.
 import type { CommandResult, KvWriteOutcome } from '../../results/command-result.ts';
+import { commandCodec } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import type { Dedup } from '../base/dedup.ts';
-import { kvBatch } from './kv-batch.ts';
+import { dedupField } from '../base/dedup.ts';
+import { kvBatch, operationsField } from './kv-batch.ts';
 import type { KvOperation } from './kv-batch.ts';
 import { findPair, hasRevision, putPair, removePair } from './kv-rows.ts';
 
@@ -14,18 +16,13 @@ import { findPair, hasRevision, putPair, removePair } from './kv-rows.ts';
  * Independent writes, applied in order. They share one gateway-generated idempotency key, so a single row stores all of
  * their results, as with `createLinks`.
  */
-export interface KvWrites {
-  readonly type: 'kvWrites';
-  readonly dedup: Dedup;
-  readonly operations: readonly KvOperation[];
-}
+export interface KvWrites extends ValueOf<typeof codec> {}
+const codec = commandCodec('kvWrites', { dedup: dedupField, operations: operationsField });
 
 /** Uses the same encoding and limits as `kvBatch`, but is not atomic. */
 export const kvWrites: CommandSpec<KvWrites> = {
+  ...codec,
   number: 23,
-  write: (writer, command) => kvBatch.write(writer, asBatch(command)),
-  read: (reader) => ({ ...kvBatch.read(reader), type: 'kvWrites' }),
-  problem: (command) => kvBatch.problem(asBatch(command)),
   rows: (command) => kvBatch.rows(asBatch(command)),
   links: undefined,
   adds: (command) => kvBatch.adds(asBatch(command)),

@@ -1,28 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // Removes expired records from a shard without chunks. In other shards, chunk merges remove them.
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { recordKeyProblem, unexpired } from '../../rows/record-row.ts';
-import { readList, writeList } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { findRecord, replaceRecord } from './record-rows.ts';
 
-export interface CollectRecords {
-  readonly type: 'collectRecords';
+export interface CollectRecords extends ValueOf<typeof codec> {}
+const codec = commandCodec('collectRecords', {
   /** Each expiry is checked again at apply time, so late or duplicate commands are harmless. */
-  readonly keys: readonly Uint8Array[];
-}
+  keys: field.list(field.checked(field.bytes, recordKeyProblem)),
+});
 
 export const collectedRecordsMax = 500;
 
 export const collectRecords: CommandSpec<CollectRecords> = {
+  ...codec,
   number: 32,
-  write: (writer, { keys }) => writeList(writer, keys, (_, key) => writer.bytes(key)),
-  read: (reader) => ({ type: 'collectRecords', keys: readList(reader, () => reader.bytes()) }),
-  problem: ({ keys }) =>
-    keys.length > collectedRecordsMax
-      ? `more than ${collectedRecordsMax} records`
-      : keys.map(recordKeyProblem).find((problem) => problem !== undefined),
+  problem: (command) =>
+    command.keys.length > collectedRecordsMax ? `more than ${collectedRecordsMax} records` : codec.problem(command),
   rows: ({ keys }) => keys.map((suffix) => ({ namespace: namespaces.record, suffix })),
   isHeavy: () => true,
   links: undefined,

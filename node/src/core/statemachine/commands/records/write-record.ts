@@ -1,33 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 // Puts or deletes a record, optionally as a compare-and-set on its revision.
-import type { Revision } from '@shortlink/common/ids.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { recordKeyProblem, recordKinds, recordRoutingKey, recordTimeMs, unexpired } from '../../rows/record-row.ts';
-import { readOptional, readOptionalNumber, writeOptional, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
-import type { ColdLookupResult } from '../base/cold-lookup.ts';
+import { coldCheckOfOneRow, coldField } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
-import type { Dedup } from '../base/dedup.ts';
-import { numberProblem } from '../base/field-problems.ts';
+import { dedupField } from '../base/dedup.ts';
+import { numberField } from '../base/field-problems.ts';
 import { findRecord, replaceRecord } from './record-rows.ts';
 
-export interface WriteRecord {
-  readonly type: 'writeRecord';
-  readonly dedup: Dedup;
+export interface WriteRecord extends ValueOf<typeof codec> {}
+const codec = commandCodec('writeRecord', {
+  dedup: dedupField,
   /** See `recordSuffix`. */
-  readonly key: Uint8Array;
+  key: field.checked(field.bytes, recordKeyProblem),
   /** Undefined deletes the record. */
-  readonly value: Uint8Array | undefined;
-  readonly expiresAtMs: number | undefined;
+  value: field.optional(field.bytes),
+  expiresAtMs: field.optional(numberField),
   /** The required revision of the record. 0 requires that it is absent or expired, and undefined skips the check. */
-  readonly ifRevision: Revision | undefined;
-  readonly cold?: ColdLookupResult | undefined;
-}
+  ifRevision: field.optional(numberField),
+  cold: coldField,
+});
 
 /**
  * The records that may use the disk's reserve. They are small, and people need them to sign in, to withdraw access and to
@@ -43,34 +41,13 @@ const essentialRecords: ReadonlySet<number | undefined> = new Set([
 ]);
 
 export const writeRecord: CommandSpec<WriteRecord> = {
+  ...codec,
   number: 31,
-  write(writer, command) {
-    writeDedup(writer, command.dedup);
-    writer.bytes(command.key);
-    writeOptional(writer, command.value, (value) => writer.bytes(value));
-    writeOptionalNumber(writer, command.expiresAtMs);
-    writeOptionalNumber(writer, command.ifRevision);
-    writeColdLookup(writer, command.cold);
-  },
-  read: (reader) => ({
-    type: 'writeRecord',
-    dedup: readDedup(reader),
-    key: reader.bytes(),
-    value: readOptional(reader, () => reader.bytes()),
-    expiresAtMs: readOptionalNumber(reader),
-    ifRevision: readOptionalNumber(reader),
-    cold: readColdLookup(reader),
-  }),
-  problem({ dedup, key, value, expiresAtMs, ifRevision }) {
-    if (key[0] === recordKinds.linkHistory) return 'only link commands write link history';
-    if ((value?.length ?? 0) > limits.recordValueMaxBytes)
+  problem(command) {
+    if (command.key[0] === recordKinds.linkHistory) return 'only link commands write link history';
+    if ((command.value?.length ?? 0) > limits.recordValueMaxBytes)
       return `a record must be at most ${limits.recordValueMaxBytes} bytes`;
-    return (
-      dedupProblem(dedup) ??
-      recordKeyProblem(key) ??
-      numberProblem('expiresAtMs', expiresAtMs) ??
-      numberProblem('ifRevision', ifRevision)
-    );
+    return codec.problem(command);
   },
   rows: ({ key }) => [{ namespace: namespaces.record, suffix: key }],
   links: undefined,

@@ -1,32 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands that transfer ownership from the source shards to the target shards of a split or merge. All of them
 // tolerate delay and duplication.
-import type { ShardId } from '@shortlink/common/ids.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 
 /** Stops a source shard from serving, so that its last changes can be copied. */
-export interface Close {
-  readonly type: 'close';
-  readonly resharding: ShardId;
-}
+export interface Close extends ValueOf<typeof closeCodec> {}
+const closeCodec = commandCodec('close', { resharding: field.varint });
 
 /** Undoes `close` and `pin`. Proposed only after the meta group has committed the abandonment of the resharding. */
-export interface Reopen {
-  readonly type: 'reopen';
-  readonly resharding: ShardId;
-}
+export interface Reopen extends ValueOf<typeof reopenCodec> {}
+const reopenCodec = commandCodec('reopen', { resharding: field.varint });
 
 /**
  * Lets a target shard start serving. Proposed only after the meta group has committed the completion of the resharding.
  */
-export interface Open {
-  readonly type: 'open';
+export interface Open extends ValueOf<typeof openCodec> {}
+const openCodec = commandCodec('open', {
   /** The proposer's clock; 0 if it is not trusted. */
-  readonly nowMs: number;
-}
+  nowMs: field.varint,
+});
 
 const withoutRows = {
-  problem: () => undefined,
   rows: () => [],
   links: undefined,
   adds: () => undefined,
@@ -35,10 +31,9 @@ const withoutRows = {
 };
 
 export const close: CommandSpec<Close> = {
+  ...closeCodec,
   ...withoutRows,
   number: 51,
-  write: (writer, { resharding }) => void writer.varint(resharding),
-  read: (reader) => ({ type: 'close', resharding: reader.varint() }),
   apply({ state }, { resharding: id }) {
     if (state.fill === undefined && id > (state.closure?.id ?? 0)) state.closure = { id, isClosed: true };
     return { kind: 'nothing' };
@@ -46,10 +41,9 @@ export const close: CommandSpec<Close> = {
 };
 
 export const reopen: CommandSpec<Reopen> = {
+  ...reopenCodec,
   ...withoutRows,
   number: 52,
-  write: (writer, { resharding }) => void writer.varint(resharding),
-  read: (reader) => ({ type: 'reopen', resharding: reader.varint() }),
   apply({ state }, { resharding: id }) {
     if (state.closure?.id === id) state.closure = { id, isClosed: false };
     if (state.pin?.resharding === id) state.pin = undefined;
@@ -58,10 +52,9 @@ export const reopen: CommandSpec<Reopen> = {
 };
 
 export const open: CommandSpec<Open> = {
+  ...openCodec,
   ...withoutRows,
   number: 53,
-  write: (writer, { nowMs }) => void writer.varint(nowMs),
-  read: (reader) => ({ type: 'open', nowMs: reader.varint() }),
   apply({ state }, { nowMs }) {
     if (state.fill === undefined) return { kind: 'nothing' };
     // Advance shard time past the creation time of every inherited link, so that new links sort after the inherited

@@ -1,18 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { isCopiedRow, readInheritedRow, writeCopiedRow } from '../../rows/copied-row.ts';
-import type { InheritedRow } from '../../rows/copied-row.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { namespaces } from '../../rows/keys.ts';
-import { readList, writeList } from '../../rows/wire-fields.ts';
-import {
-  readBatchSpan,
-  readFillProgress,
-  widenedSpan,
-  writeBatchSpan,
-  writeFillProgress,
-} from '../../state/resharding-state.ts';
-import type { BatchSpan, FillProgress } from '../../state/resharding-state.ts';
+import { batchSpanField, fillProgressField, widenedSpan } from '../../state/resharding-state.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 import { numberProblem } from '../base/field-problems.ts';
@@ -22,30 +14,19 @@ import { inheritRow } from './inherit-row.ts';
  * Copies rows from a source shard into a target shard that is being filled. The command takes effect only if it is next
  * in sequence and the target shard has not opened, so a delayed or duplicate command changes nothing (SP-I2).
  */
-export interface Inherit {
-  readonly type: 'inherit';
-  /** The progress after this command. The first command for each source shard is applied before any rows are copied. */
-  readonly progress: FillProgress;
+export interface Inherit extends ValueOf<typeof codec> {}
+const codec = commandCodec('inherit', {
   /** The source shard's revision. No copied row has a higher one. */
-  readonly revision: Revision;
-  readonly batchSpan: BatchSpan | undefined;
-  readonly rows: readonly InheritedRow[];
-}
+  revision: field.varint,
+  /** The progress after this command. The first command for each source shard is applied before any rows are copied. */
+  progress: fillProgressField,
+  batchSpan: field.optional(batchSpanField),
+  rows: field.list({ write: writeCopiedRow, read: readInheritedRow }),
+});
 
 export const inherit: CommandSpec<Inherit> = {
+  ...codec,
   number: 50,
-  write(writer, { progress, revision, batchSpan, rows }) {
-    writeFillProgress(writer.varint(revision), progress);
-    writeBatchSpan(writer, batchSpan);
-    writeList(writer, rows, writeCopiedRow);
-  },
-  read: (reader) => ({
-    type: 'inherit',
-    revision: reader.varint(),
-    progress: readFillProgress(reader),
-    batchSpan: readBatchSpan(reader),
-    rows: readList(reader, readInheritedRow),
-  }),
   problem: ({ progress }) =>
     numberProblem('sequence', progress.sequence, 1) ?? numberProblem('timeMs', progress.timeMs, 1),
   rows: ({ rows }) =>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { readPin, writePin } from '../../state/resharding-state.ts';
+import { pinField } from '../../state/resharding-state.ts';
 import type { SourcePin } from '../../state/resharding-state.ts';
 import { lifecycleCommand, verdict } from '../lifecycle/lifecycle-command.ts';
 import { abandonMerge, readMerge } from '../lifecycle/merge-record.ts';
@@ -14,8 +14,8 @@ export interface Pin extends SourcePin {
 
 export const pin = lifecycleCommand<Pin>({
   number: 54,
-  write: writePin,
-  read: (reader) => ({ type: 'pin', ...readPin(reader) }),
+  write: pinField.write,
+  read: (reader) => ({ type: 'pin', ...pinField.read(reader) }),
   problem: () => undefined,
   apply(context, { resharding, holdsHotRows }) {
     const { state } = context;

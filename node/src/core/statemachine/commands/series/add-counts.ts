@@ -5,14 +5,15 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { countWriterKey, decodeLastBatch, encodeLastBatch, seriesRoutingKey } from '../../rows/series-row.ts';
 import { readList, writeList } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { coldField, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
-import type { Dedup } from '../base/dedup.ts';
+import { dedupField } from '../base/dedup.ts';
 import { numberProblem, textProblem } from '../base/field-problems.ts';
 import { applyDeltas, deltasProblem, keysOfDeltas, readDelta, writeDelta } from './series-delta.ts';
 import type { SeriesDelta } from './series-delta.ts';
@@ -40,12 +41,12 @@ export interface AddCounts extends BatchId {
   readonly coldLookups: ColdLookups;
 }
 
-export interface AddCountsOnce {
-  readonly type: 'addCountsOnce';
-  readonly dedup: Dedup;
-  readonly delta: SeriesDelta;
-  readonly coldLookups: ColdLookups;
-}
+export interface AddCountsOnce extends ValueOf<typeof onceCodec> {}
+const onceCodec = commandCodec('addCountsOnce', {
+  dedup: dedupField,
+  delta: field.checked({ write: writeDelta, read: readDelta }, (delta) => deltasProblem([delta])),
+  coldLookups: field.list(coldField),
+});
 
 /**
  * How long a shard remembers a writer's last batch. The idempotency window would be too short, because a network
@@ -83,20 +84,9 @@ export const addCounts: CommandSpec<AddCounts> = {
 };
 
 export const addCountsOnce: CommandSpec<AddCountsOnce> = {
+  ...onceCodec,
   number: 35,
   isLowPriority: true,
-  write(writer, { dedup, delta, coldLookups }) {
-    writeDedup(writer, dedup);
-    writeDelta(writer, delta);
-    writeList(writer, coldLookups, writeColdLookup);
-  },
-  read: (reader) => ({
-    type: 'addCountsOnce',
-    dedup: readDedup(reader),
-    delta: readDelta(reader),
-    coldLookups: readList(reader, readColdLookup),
-  }),
-  problem: ({ dedup, delta }) => dedupProblem(dedup) ?? deltasProblem([delta]),
   rows: ({ delta }) => recordRows(keysOfDeltas([delta])),
   links: undefined,
   adds: () => 'counts',

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sets the retention of a series, and applies it to buckets that were written under an earlier retention.
 import { defined } from '@shortlink/common/assert.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import {
   bucketExpiry,
   bucketKey,
@@ -11,13 +13,10 @@ import {
   seriesIdProblem,
   seriesRoutingKey,
 } from '../../rows/series-row.ts';
-import type { BucketId } from '../../rows/series-row.ts';
-import { readList, readOptionalNumber, writeList, writeOptionalNumber } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
-import { readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
+import { coldField } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
-import type { Dedup } from '../base/dedup.ts';
+import { dedupField } from '../base/dedup.ts';
 import { retentionProblem } from './series-delta.ts';
 import {
   coldCheckOfRecords,
@@ -27,44 +26,23 @@ import {
   recordRows,
   writeBucketId,
 } from './series-rows.ts';
-import type { ColdLookups } from './series-rows.ts';
 
-export interface RetainSeries {
-  readonly type: 'retainSeries';
-  readonly dedup: Dedup;
-  readonly series: string;
+export interface RetainSeries extends ValueOf<typeof codec> {}
+const codec = commandCodec('retainSeries', {
+  dedup: dedupField,
+  series: field.checked(field.text, seriesIdProblem),
   /** 0 means unlimited, and undefined leaves the retention unchanged. */
-  readonly retentionMs: number | undefined;
+  retentionMs: field.optional(field.checked(field.varint, retentionProblem)),
   /** The buckets whose expiry times are recomputed from the retention. Expired buckets stay expired. */
-  readonly buckets: readonly BucketId[];
-  readonly coldLookups: ColdLookups;
-}
+  buckets: field.list({ write: writeBucketId, read: readBucketId, problem: bucketProblem }),
+  coldLookups: field.list(coldField),
+});
 
 export const retainSeries: CommandSpec<RetainSeries> = {
+  ...codec,
   number: 36,
-  write(writer, { dedup, series, retentionMs, buckets, coldLookups }) {
-    writeDedup(writer, dedup);
-    writeOptionalNumber(writer.text(series), retentionMs);
-    writeList(writer, buckets, writeBucketId);
-    writeList(writer, coldLookups, writeColdLookup);
-  },
-  read: (reader) => ({
-    type: 'retainSeries',
-    dedup: readDedup(reader),
-    series: reader.text(),
-    retentionMs: readOptionalNumber(reader),
-    buckets: readList(reader, readBucketId),
-    coldLookups: readList(reader, readColdLookup),
-  }),
-  problem({ dedup, series, retentionMs, buckets }) {
-    if (buckets.length > commandMaxRows) return `more than ${commandMaxRows} buckets`;
-    return (
-      dedupProblem(dedup) ??
-      seriesIdProblem(series) ??
-      retentionProblem(retentionMs) ??
-      buckets.map(bucketProblem).find((problem) => problem !== undefined)
-    );
-  },
+  problem: (command) =>
+    command.buckets.length > commandMaxRows ? `more than ${commandMaxRows} buckets` : codec.problem(command),
   rows: (command) => recordRows(keysOf(command)),
   links: undefined,
   adds: () => undefined,

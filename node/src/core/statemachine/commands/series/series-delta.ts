@@ -4,6 +4,7 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { addSums } from '../../rows/add-sums.ts';
+import { firstProblem } from '../../rows/fields.ts';
 import {
   bucketExpiry,
   bucketKey,
@@ -86,14 +87,6 @@ function deltaProblem({ series, caps, defaultRetentionMs, totals, buckets }: Ser
     sumsProblem(totals) ??
     firstProblem(buckets, (bucket) => bucketProblem(bucket) ?? sumsProblem(bucket.sums))
   );
-}
-
-function firstProblem<T>(items: Iterable<T>, problemOf: (item: T) => string | undefined): string | undefined {
-  for (const item of items) {
-    const problem = problemOf(item);
-    if (problem !== undefined) return problem;
-  }
-  return undefined;
 }
 
 /** Returns the record keys that the deltas change: for each series, its head followed by its buckets. */

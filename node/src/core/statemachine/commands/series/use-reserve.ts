@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { commandCodec } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 
 /** Lets the counts in the same write use the space that is reserved for links and keys. Applying it has no effect. */
-export interface UseReserve {
-  readonly type: 'useReserve';
-}
+export interface UseReserve extends ValueOf<typeof codec> {}
+const codec = commandCodec('useReserve', {});
 
 export const useReserve: CommandSpec<UseReserve> = {
+  ...codec,
   number: 79,
-  write: () => {},
-  read: () => ({ type: 'useReserve' }),
-  problem: () => undefined,
   rows: () => [],
   links: undefined,
   adds: () => 'rows',

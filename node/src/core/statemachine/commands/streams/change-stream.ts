@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Deletes or trims a stream, deletes one message, sets the fence or retention, or refreshes the TTL.
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
-import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { ttlMarginLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { isPartsName, storedNameProblem } from '../../rows/message-parts.ts';
 import { eraseMessage } from '../../rows/stream-batch.ts';
 import { noDeletions, withDeletion } from '../../rows/stream-deletions.ts';
@@ -13,35 +13,31 @@ import { streamBatchKey, streamHeadKey, streamPoint, streamPointRow } from '../.
 import {
   changedRetention,
   firstKept,
+  neededSamples,
   samplesWith,
   samplesWithout,
-  neededSamples,
 } from '../../rows/stream-retention.ts';
-import type { Retention, RetentionSample } from '../../rows/stream-retention.ts';
-import {
-  readName,
-  readOptional,
-  readOptionalNumber,
-  writeOptional,
-  writeOptionalNumber,
-} from '../../rows/wire-fields.ts';
+import type { RetentionSample } from '../../rows/stream-retention.ts';
+import { readList, writeList } from '../../rows/wire-fields.ts';
 import { nextRevision } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { readColdLookup, coldLookupOf, writeColdLookup } from '../base/cold-lookup.ts';
-import type { ColdLookupResult } from '../base/cold-lookup.ts';
+import { coldField, coldLookupOf } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
-import type { Dedup } from '../base/dedup.ts';
+import { dedupField } from '../base/dedup.ts';
 import { findHead, findStreamRow, liveHead, putHead, putStreamRow, streamResult } from './stream-state.ts';
 import { streamTextProblem } from './stream-texts.ts';
 
 /** The log stores the array index, so only append to this list. */
 const actions = ['delete', 'trim', 'erase', 'fence', 'use', 'keep', 'keepMarked'] as const;
+const limitField = field.optional(field.varint);
 
-export interface ChangeStream {
-  readonly type: 'changeStream';
-  readonly dedup: Dedup;
-  readonly name: string;
+export interface ChangeStream extends ValueOf<typeof codec> {
+  /** Encoded after the other fields, and only for `keepMarked`. */
+  readonly marks?: readonly RetentionSample[];
+}
+const codec = commandCodec('changeStream', {
+  dedup: dedupField,
+  name: field.checked(field.text, storedNameProblem),
   /**
    * - `trim` deletes the messages before `number`.
    * - `erase` deletes message `number` from the batch that starts at `batch`.
@@ -51,22 +47,27 @@ export interface ChangeStream {
    * - `keepMarked` also sets the retention samples in `marks`. Here, `number` is the stream's deletion count at the
    *   time when the samples were computed.
    */
-  readonly action: (typeof actions)[number];
-  readonly number: number;
-  readonly batch: number;
-  readonly text: string | undefined;
+  action: field.oneOf(actions),
+  number: field.varint,
+  batch: field.varint,
+  text: field.optional(field.checked(field.text, (text, name) => streamTextProblem(name, text))),
   /** An undefined limit is left unchanged; 0 removes the limit. */
-  readonly retention: Retention;
-  readonly marks?: readonly RetentionSample[];
-  readonly cold?: ColdLookupResult | undefined;
-  readonly coldBatch?: ColdLookupResult | undefined;
-}
+  retention: field.struct({ messages: limitField, seconds: limitField, bytes: limitField }),
+  cold: coldField,
+  coldBatch: coldField,
+});
 
 export const changeStream: CommandSpec<ChangeStream> = {
+  ...codec,
   number: 25,
-  write,
-  read,
-  problem: ({ dedup, name, text }) => dedupProblem(dedup) ?? storedNameProblem(name) ?? streamTextProblem('text', text),
+  write(writer, command) {
+    codec.write(writer, command);
+    if (command.action === 'keepMarked') writeList(writer, command.marks ?? [], writeSample);
+  },
+  read(reader) {
+    const command = codec.read(reader);
+    return command.action === 'keepMarked' ? { ...command, marks: readList(reader, readSample) } : command;
+  },
   rows: ({ name, action, batch }) => [
     streamPointRow(streamHeadKey(name)),
     ...(action === 'erase' ? [streamPointRow(streamBatchKey(name, batch))] : []),
@@ -138,41 +139,4 @@ function erase(context: ApplyContext, command: ChangeStream, head: StreamHead): 
   const after = { ...head, deletions, marks: samplesWithout(head.marks, number, freedBytes) };
   putHead(context, name, { head: after, wasLiving: true }, revision);
   return streamResult('done', head, { first: number });
-}
-
-function write(writer: ByteWriter, command: ChangeStream): void {
-  writeDedup(writer, command.dedup);
-  writer.text(command.name).uint8(actions.indexOf(command.action)).varint(command.number).varint(command.batch);
-  writeOptional(writer, command.text, (text) => writer.text(text));
-  const { messages, seconds, bytes } = command.retention;
-  for (const limit of [messages, seconds, bytes]) writeOptionalNumber(writer, limit);
-  writeColdLookup(writer, command.cold);
-  writeColdLookup(writer, command.coldBatch);
-  if (command.action !== 'keepMarked') return;
-  const { marks = [] } = command;
-  writer.varint(marks.length);
-  for (const mark of marks) writeSample(writer, mark);
-}
-
-function read(reader: ByteReader): ChangeStream {
-  const command: ChangeStream = {
-    type: 'changeStream',
-    dedup: readDedup(reader),
-    name: reader.text(),
-    action: readName(reader, actions),
-    number: reader.varint(),
-    batch: reader.varint(),
-    text: readOptional(reader, () => reader.text()),
-    retention: {
-      messages: readOptionalNumber(reader),
-      seconds: readOptionalNumber(reader),
-      bytes: readOptionalNumber(reader),
-    },
-    cold: readColdLookup(reader),
-    coldBatch: readColdLookup(reader),
-  };
-  if (command.action !== 'keepMarked') return command;
-  const marks: RetentionSample[] = [];
-  for (let left = reader.varint(); left > 0; left--) marks.push(readSample(reader));
-  return { ...command, marks };
 }

@@ -2,41 +2,34 @@
 // Deletes an expired stream. If the TTL has been refreshed, reschedules the stream's expiry check (its reminder)
 // instead.
 import type { CommandResult } from '../../results/command-result.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { encodeKvValue } from '../../rows/kv-row.ts';
 import { headAt } from '../../rows/stream-head.ts';
 import { reminderKey } from '../../rows/stream-index.ts';
-import type { EndReminder } from '../../rows/stream-index.ts';
 import { streamHeadKey, streamNameProblem, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
 import { nextRevision, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { coldCheckOfOneRow, readColdLookup, writeColdLookup } from '../base/cold-lookup.ts';
-import type { ColdLookupResult } from '../base/cold-lookup.ts';
+import { coldCheckOfOneRow, coldField } from '../base/cold-lookup.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { numberProblem } from '../base/field-problems.ts';
+import { numberField } from '../base/field-problems.ts';
 import { findHead, putHead } from './stream-state.ts';
 
 /**
  * The outcome depends only on the stream's head and on shard time, so early, duplicate and outdated commands are
  * harmless.
  */
-export interface CollectStream extends EndReminder {
-  readonly type: 'collectStream';
-  readonly cold?: ColdLookupResult | undefined;
-}
+export interface CollectStream extends ValueOf<typeof codec> {}
+const codec = commandCodec('collectStream', {
+  name: field.checked(field.text, streamNameProblem),
+  dueMs: numberField,
+  cold: coldField,
+});
 
 export const collectStream: CommandSpec<CollectStream> = {
+  ...codec,
   number: 29,
-  write(writer, { name, dueMs, cold }) {
-    writeColdLookup(writer.text(name).varint(dueMs), cold);
-  },
-  read: (reader) => ({
-    type: 'collectStream',
-    name: reader.text(),
-    dueMs: reader.varint(),
-    cold: readColdLookup(reader),
-  }),
-  problem: ({ name, dueMs }) => streamNameProblem(name) ?? numberProblem('dueMs', dueMs),
   rows: ({ name }) => [streamPointRow(streamHeadKey(name))],
   links: undefined,
   adds: () => undefined,

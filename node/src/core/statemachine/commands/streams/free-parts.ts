@@ -2,11 +2,12 @@
 // Frees the parts of a deleted large message in batches, then removes the hidden stream that held them.
 import { utf8 } from '@shortlink/common/bytes.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { encodeKvValue } from '../../rows/kv-row.ts';
 import { isPartsName, storedNameProblem } from '../../rows/message-parts.ts';
 import { streamBatchKey, streamHeadKey, streamPoint, streamPointRow } from '../../rows/stream-keys.ts';
-import { readFlag, writeFlag } from '../../rows/wire-fields.ts';
 import { nextRevision, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
@@ -16,32 +17,23 @@ import { numberProblem } from '../base/field-problems.ts';
  * The hidden stream must already be deleted, so that no message can reference these parts again. The command is
  * therefore idempotent, and does not need to inspect the rows of the parts, which are large.
  */
-export interface FreeParts {
-  readonly type: 'freeParts';
+export interface FreeParts extends ValueOf<typeof codec> {}
+const codec = commandCodec('freeParts', {
   /** The name of the hidden stream. */
-  readonly name: string;
+  name: field.text,
   /** Number of the first part. */
-  readonly from: number;
-  readonly count: number;
+  from: field.varint,
+  count: field.varint,
   /** True for the last batch, which also removes the hidden stream. */
-  readonly isLast: boolean;
-}
+  isLast: field.flag,
+});
 
 /** The maximum number of parts per command. It bounds memory use, because each row is read when it is removed. */
 export const freedPartsMax = 16;
 
 export const freeParts: CommandSpec<FreeParts> = {
+  ...codec,
   number: 28,
-  write(writer, { name, from, count, isLast }) {
-    writeFlag(writer.text(name).varint(from).varint(count), isLast);
-  },
-  read: (reader) => ({
-    type: 'freeParts',
-    name: reader.text(),
-    from: reader.varint(),
-    count: reader.varint(),
-    isLast: readFlag(reader),
-  }),
   problem: ({ name, from, count }) =>
     (isPartsName(name) ? storedNameProblem(name) : 'only hidden streams have parts') ??
     numberProblem('from', from + count) ??

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Removes obsolete batch and producer rows from shards that have no chunks. In other shards, chunk merges remove them.
 import { emptyBytes } from '@shortlink/common/bytes.ts';
-import type { Revision } from '@shortlink/common/ids.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { decodeKvValue } from '../../rows/kv-row.ts';
 import { parseStreamKey, streamPointRow } from '../../rows/stream-keys.ts';
@@ -10,37 +11,24 @@ import { hasOlderRows } from '../../state/shard-state.ts';
 import { findRow, nextRevision, removeRow } from '../base/apply-context.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { numberProblem } from '../base/field-problems.ts';
+import { numberField } from '../base/field-problems.ts';
 
 /** Obsolete rows never become live again, so late or duplicate commands are harmless. */
-export interface FreeRows {
-  readonly type: 'freeRows';
-  readonly keys: readonly Uint8Array[];
+export interface FreeRows extends ValueOf<typeof codec> {}
+const codec = commandCodec('freeRows', {
   /**
    * The shard revision at which the leader saw the rows. Rows with a higher revision are kept, because the stream may
    * have been recreated and a producer may have written to it in the meantime.
    */
-  readonly revision: Revision;
-}
+  revision: numberField,
+  keys: field.checked(field.list(field.bytes), keysProblem),
+});
 
 export const freedRowsMax = 1000;
 
 export const freeRows: CommandSpec<FreeRows> = {
+  ...codec,
   number: 30,
-  write(writer, { revision, keys }) {
-    writer.varint(revision).varint(keys.length);
-    for (const key of keys) writer.bytes(key);
-  },
-  read(reader) {
-    const revision = reader.varint();
-    const keys: Uint8Array[] = [];
-    for (let left = reader.varint(); left > 0; left--) keys.push(reader.bytes());
-    return { type: 'freeRows', revision, keys };
-  },
-  problem: ({ revision, keys }) =>
-    numberProblem('revision', revision) ??
-    (keys.length <= freedRowsMax ? undefined : `at most ${freedRowsMax} rows are allowed, got ${keys.length}`) ??
-    (keys.every(isFreeable) ? undefined : 'only batch and producer rows can be freed'),
   rows: ({ keys }) => keys.map(streamPointRow),
   isHeavy: () => true,
   links: undefined,
@@ -49,6 +37,11 @@ export const freeRows: CommandSpec<FreeRows> = {
   coldCheck: undefined,
   apply,
 };
+
+function keysProblem(keys: readonly Uint8Array[]): string | undefined {
+  if (keys.length > freedRowsMax) return `at most ${freedRowsMax} rows are allowed, got ${keys.length}`;
+  return keys.every(isFreeable) ? undefined : 'only batch and producer rows can be freed';
+}
 
 function isFreeable(key: Uint8Array): boolean {
   const kind = parseStreamKey(key)?.kind;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { toHex } from '@shortlink/common/bytes.ts';
+import { field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import type { Namespace } from '../../rows/keys.ts';
 import { latin1 } from '../../rows/point-id.ts';
 import type { HotPage, HotScan } from '../../state/generations.ts';
@@ -8,10 +10,11 @@ import type { HotPage, HotScan } from '../../state/generations.ts';
  * Passes the links that have one of `values` as the host pattern of a destination, as their domain, or as a tag.
  * `recorded` has no values, and passes the links that need a record: aliases, and those with an external ID.
  */
-export interface LinkSieve {
-  readonly kind: 'host' | 'domain' | 'tag' | 'recorded';
-  readonly values: readonly string[];
-}
+export interface LinkSieve extends ValueOf<typeof sieveField> {}
+export const sieveField = field.struct({
+  kind: field.oneOf(['host', 'domain', 'tag', 'recorded']),
+  values: field.list(field.text),
+});
 
 /** Lets a forward scan of links omit the rows that fail a sieve, and end once it has `matchesMax` others. */
 export interface Sifting {

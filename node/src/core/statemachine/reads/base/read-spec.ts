@@ -44,6 +44,8 @@ export interface ReadSpec<Operation> {
   write(writer: ByteWriter, operation: Operation): void;
   /** @throws DecodeError if the operation is malformed or exceeds a limit. */
   read(reader: ByteReader): Operation;
+  /** Returns why a decoded operation is invalid, or undefined if it is valid. */
+  problem?(operation: Operation): string | undefined;
   /**
    * The response waits until changes to these links are released (docs/spec/read-leases.md). A key or stream reveals the
    * link of the same name, because one transaction can change both.
