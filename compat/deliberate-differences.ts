@@ -157,6 +157,14 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     interfaces: ['options > node > clicks.indexBytes > default changed from 1073741824 to 1099511627776'],
   },
   {
+    step: '`chunks.maxCandidates` defaults to 6',
+    interfaces: [
+      'charts > shortlink-cluster > values > spec > chunks > maxCandidates > default changed from 4 to 6',
+      'options > node > chunks.maxCandidates > default changed from 4 to 6',
+      'resource > v1alpha1 > spec > chunks > maxCandidates > default changed from 4 to 6',
+    ],
+  },
+  {
     step: '`stream read` prints every message',
     interfaces: ['commands > shortlink > stream read > --limit > default changed from 1000 to 0'],
   },

@@ -532,7 +532,7 @@ groups:
           severity: warning
         annotations:
           summary: Chunk merges in shard {{ $labels.shard }} of {{ $labels.namespace }}/{{ $labels.shortlink_cluster }} are falling behind.
-          description: A lookup may read up to {{ $value }} chunks. The target is chunks.maxCandidates (4 by default).
+          description: A lookup may read up to {{ $value }} chunks. The target is chunks.maxCandidates (6 by default).
           runbook_url: RUNBOOKS/ShortLinkMergesFallBehind.md
       - alert: ShortLinkGarbageStays
         expr: |-

@@ -784,7 +784,7 @@ spec:
                       description: >-
                         Maximum number of chunks that one key lookup may read. Lower values make lookups of missing keys
                         cheaper, but increase write amplification.
-                      default: 4
+                      default: 6
                       minimum: 2
                       maximum: 64
                     mergeTargetSize:

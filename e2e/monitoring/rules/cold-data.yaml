@@ -401,7 +401,7 @@ tests:
               shortlink_cluster: links
             exp_annotations:
               summary: 'Chunk merges in shard 1 of web/links are falling behind.'
-              description: 'A lookup may read up to 20 chunks. The target is chunks.maxCandidates (4 by default).'
+              description: 'A lookup may read up to 20 chunks. The target is chunks.maxCandidates (6 by default).'
               runbook_url: 'RUNBOOKS/ShortLinkMergesFallBehind.md'
   - name: 'ShortLinkMergesFallBehind is quiet: four'
     interval: 1m

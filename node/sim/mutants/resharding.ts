@@ -146,8 +146,13 @@ export const reshardingMutants: readonly Mutant[] = [
     source: [
       {
         file: 'engine/links/find-purged-links.ts',
-        from: 'if (chunk !== undefined &&',
-        to: 'if (chunk?.level === 0 &&',
+        from: 'return marks.filter(',
+        to: 'return level > 0 ? [] : marks.filter(',
+      },
+      {
+        file: 'engine/links/find-purged-links.ts',
+        from: '{ erasedRevision = 0 }',
+        to: '{ erasedRevision = 0, level }',
       },
     ],
     // Ordinary merges would erase the link too.

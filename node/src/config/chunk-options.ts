@@ -72,7 +72,7 @@ export const chunkOptions = {
   'chunks.maxCandidates': {
     field: 'spec.chunks.maxCandidates',
     kind: 'int',
-    default: 4,
+    default: 6,
     min: 2,
     max: 64,
     unit: 'chunks',

@@ -30,6 +30,7 @@ export const nodeDefaults: Readonly<Partial<Record<string, unknown>>> = {
  */
 export const formerDefaults: Readonly<Record<string, NodeOptionValue>> = {
   'auth.invitations': true,
+  'chunks.maxCandidates': 4,
   'events.keepDays': 0,
   'links.rejectOwnPath': false,
   'redirect.statusWithQuery': false,

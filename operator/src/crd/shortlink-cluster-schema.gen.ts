@@ -541,7 +541,7 @@ export const shortLinkClusterSchema: Schema = {
             "maxCandidates": {
               "type": "integer",
               "format": "int32",
-              "default": 4,
+              "default": 6,
               "minimum": 2,
               "maximum": 64
             },

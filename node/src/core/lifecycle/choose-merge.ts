@@ -16,7 +16,7 @@ export interface MergePolicy {
  * Limits on the inputs and outputs of one merge. These limits keep a merge's Raft log entries and records far below the
  * maximum proposal size.
  */
-const inputsMax = 4000;
+export const inputsMax = 4000;
 const outputsMax = 1000;
 /**
  * Scales the ideal size ratio between levels. In measurements, 0.7 kept the bytes written by merges within 5% of the
@@ -46,16 +46,6 @@ export function chooseMerge(runs: readonly ChunkRun[], { maxCandidates }: MergeP
     if (i > 0 && older !== undefined && bytes * ratio <= bytesOf(older)) break;
   }
   return inputs.length < 2 ? [] : inputs;
-}
-
-/**
- * Returns the chunks of all runs from the newest down to the run that contains `chunk`. The result is empty if no run
- * contains `chunk`, or if there are too many chunks for one merge.
- */
-export function runsDownTo(runs: readonly ChunkRun[], chunk: string | undefined): readonly ChunkRecord[] {
-  const oldest = runs.findIndex(({ chunks }) => chunks.some(({ object }) => object.name === chunk));
-  const inputs = runs.slice(0, oldest + 1).flatMap(({ chunks }) => chunks);
-  return inputs.length > inputsMax ? [] : inputs;
 }
 
 export function bytesOf({ chunks }: Pick<ChunkRun, 'chunks'>): number {

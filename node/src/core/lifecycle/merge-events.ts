@@ -11,7 +11,12 @@ export interface Merge {
   readonly inputs: readonly string[];
   /** The version of the chunk set that the proposer saw. */
   readonly chunkSetVersion: number;
+  /** Set for an erasure, which has one input, and drops the rows that the other chunks show to be obsolete. */
+  readonly hasWitnesses?: true;
 }
+
+/** The first feature level at which a merge can have witnesses. */
+export const witnessLevel = 13;
 
 /** MERGED records that the outputs are in the object store. */
 export interface Merged {

@@ -57,18 +57,18 @@ export function mergeProblem(
 
 /**
  * Returns the shard time up to which the inputs are complete: any newer version of their rows was written after that
- * time. Returns 0 if the chunk set contains a chunk that is newer than all inputs. The merge uses this time to
- * determine which stream messages have exceeded an age limit.
+ * time. Returns 0 if a chunk is newer than all inputs and is no witness. The merge uses this time to determine which
+ * records and stream messages have expired.
  */
 export function coveredUntilMs(
-  event: Pick<Merge, 'inputs'>,
+  event: Pick<Merge, 'inputs' | 'hasWitnesses'>,
   { chunks, generations, timeMs }: Pick<MergeContext, 'chunks'> & Pick<LifecycleView, 'generations' | 'timeMs'>,
 ): number {
   const names = new Set(event.inputs);
   const newest = Math.max(...chunks.map(({ object, lastGeneration }) => (names.has(object.name) ? lastGeneration : 0)));
   const isNewer = ({ object, lastGeneration }: ChunkRecord): boolean =>
     !names.has(object.name) && lastGeneration > newest;
-  if (chunks.some(isNewer)) return 0;
+  if (event.hasWitnesses !== true && chunks.some(isNewer)) return 0;
   return Math.min(timeMs, ...generations.flatMap(({ rows, startedAtMs }) => (rows === 0 ? [] : [startedAtMs])));
 }
 
@@ -132,16 +132,32 @@ function balances(
   );
 }
 
+/**
+ * Returns the chunks that an erasure reads besides its input: those of the set when it began. The result is the same
+ * throughout the merge, because only a merge removes chunks, and every added chunk has a later generation.
+ */
+export function witnessesOf(
+  { inputs, witnessGeneration }: MergeRecord,
+  chunks: readonly ChunkRecord[],
+): readonly ChunkRecord[] {
+  if (witnessGeneration === undefined) return [];
+  return chunks.filter(
+    ({ object, lastGeneration }) => lastGeneration <= witnessGeneration && !inputs.includes(object.name),
+  );
+}
+
 /** Converts the outputs into the chunk records that replace the inputs. */
 export function mergedChunks(
   inputs: readonly ChunkRecord[],
   outputs: NonNullable<MergeRecord['result']>['outputs'],
   addedVersion: number,
+  witnesses: readonly ChunkRecord[] = [],
 ): ChunkRecord[] {
   const { firstGeneration, lastGeneration } = combinedRangeOf(inputs);
   const deepest = Math.max(...inputs.map(({ level }) => level));
-  // A merge with a single input only repairs a lost object, so it does not increase the level.
+  // A merge with a single input is a repair or an erasure, so it does not increase the level.
   const level = inputs.length === 1 ? deepest : deepest + 1;
+  const erasedRevision = Math.max(0, ...witnesses.map(({ object }) => object.maxRevision));
   return outputs.map(({ object, holders }) => ({
     object,
     firstGeneration,
@@ -149,6 +165,7 @@ export function mergedChunks(
     level,
     addedVersion,
     holders,
+    ...(erasedRevision > 0 && { erasedRevision }),
   }));
 }
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { runsOf } from './chunk-set.ts';
 import { planMerges } from './plan-merges.ts';
-import type { MergeInput } from './plan-merges.ts';
+import type { Erasure, MergeInput } from './plan-merges.ts';
 import { testChunk, testObject } from './testing/chunk-records.ts';
 import type { MergeRecord } from './types.ts';
 
@@ -49,30 +49,37 @@ describe('a merge', () => {
     expect(plan({ isLeader: false })).toBeUndefined();
   });
 
-  it('is started early to erase messages, and includes the chunk with those messages and all newer runs', () => {
-    const names = (erases: string, runs = runsOf(chunks.slice(1))): unknown => {
-      const work = plan({ runs, erases: { chunk: erases, deadBytes: 0 } });
-      return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs : undefined;
+  const erasure = (chunk: string, hasWitnesses = false, deadBytes = 0) => ({ chunk, deadBytes, hasWitnesses });
+
+  it('is started early to erase a chunk, and includes all newer runs unless they can be witnesses', () => {
+    const command = (one: Erasure, runs = runsOf(chunks.slice(1))): unknown => {
+      const work = plan({ runs, erasures: [one] });
+      return work?.kind === 'propose' ? work.command : undefined;
     };
-    expect(names('c4')).toEqual(['c4']);
-    expect(names('c3')).toEqual(['c4', 'c3']);
-    expect(names('merged meanwhile')).toBeUndefined();
-    expect(names('c4', runsOf(chunks)), 'a merge that is due takes precedence').toEqual(['c4', 'c3', 'c2', 'c1']);
+    const merge = { type: 'merge', node: 'n1', chunkSetVersion: expect.any(Number) as number };
+    expect(command(erasure('c4'))).toEqual({ ...merge, inputs: ['c4'] });
+    expect(command(erasure('c3'))).toEqual({ ...merge, inputs: ['c4', 'c3'] });
+    expect(command(erasure('c3', true))).toEqual({ ...merge, inputs: ['c3'], hasWitnesses: true });
+    expect(command(erasure('merged meanwhile', true))).toBeUndefined();
+    const due = { ...merge, inputs: ['c4', 'c3', 'c2', 'c1'] };
+    expect(command(erasure('c4', true), runsOf(chunks)), 'a merge that is due takes precedence').toEqual(due);
   });
 
   it('is not started to erase messages while the disk lacks space for the outputs', () => {
     // Each output is copied to two of the three nodes. This node therefore needs space for two thirds of the 200 input
     // bytes (134 bytes), plus 10 bytes for one more output.
     const inputs = (fields: Partial<MergeInput>): number => {
-      const work = plan({ runs: runsOf(chunks.slice(1)), erases: { chunk: 'c3', deadBytes: 0 }, ...fields });
+      const work = plan({ runs: runsOf(chunks.slice(1)), erasures: [erasure('c3')], ...fields });
       return work?.kind === 'propose' && work.command.type === 'merge' ? work.command.inputs.length : 0;
     };
     expect([143, 144].map((availableBytes) => inputs({ availableBytes }))).toEqual([0, 2]);
     const alone = { ...placement, nodes: ['n1'] };
     expect([199, 200].map((availableBytes) => inputs({ availableBytes, placement: alone }))).toEqual([0, 2]);
-    const trimmed = { chunk: 'c3', deadBytes: 190 };
+    const witnessed = [erasure('c2', true)];
+    expect([76, 77].map((availableBytes) => inputs({ availableBytes, erasures: witnessed }))).toEqual([0, 1]);
+    const trimmed = [erasure('c3', false, 100), erasure('c4', false, 90)];
     expect(
-      [9, 10].map((availableBytes) => inputs({ availableBytes, erases: trimmed })),
+      [9, 10].map((availableBytes) => inputs({ availableBytes, erasures: trimmed })),
       'most of the input will be erased',
     ).toEqual([0, 2]);
   });

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { bytesOf, chooseMerge, runsDownTo } from './choose-merge.ts';
+import { bytesOf, chooseMerge, inputsMax } from './choose-merge.ts';
 import type { MergePolicy } from './choose-merge.ts';
 import type { ChunkRun } from './chunk-set.ts';
 import type { MergeAbandoned, Merge, Replace } from './merge-events.ts';
 import type { ChunkRecord, MergeRecord, MergeResult, Placement } from './types.ts';
 import { missingHolders } from './when-to-retire.ts';
 
-/** Deleted stream messages that must be erased now, even if no merge is otherwise due. */
+/** A chunk that must be rewritten now to erase data, even if no merge is otherwise due. */
 export interface Erasure {
-  /** The oldest chunk that contains such messages. */
   readonly chunk: string;
-  /** The approximate number of bytes that erasing them frees. */
+  /** The approximate number of bytes that rewriting it frees. */
   readonly deadBytes: number;
+  /** False below `witnessLevel`, where the chunk must be merged with its run and all newer ones. */
+  readonly hasWitnesses: boolean;
 }
 
 export interface MergeInput {
@@ -27,7 +28,8 @@ export interface MergeInput {
   /** The merge that is in progress. */
   readonly merge: MergeRecord | undefined;
   readonly policy: MergePolicy;
-  readonly erases?: Erasure | undefined;
+  /** Oldest run first. */
+  readonly erasures?: readonly Erasure[];
   /**
    * The disk space available on this node for copies of the outputs, not counting the space used by copies of the
    * inputs.
@@ -92,30 +94,39 @@ export function planMerges(input: MergeInput): MergeWork | undefined {
  * slice is short, so a new leader starts it again instead of waiting for the previous leader.
  */
 export function planSlice(input: MergeInput, inputs: readonly ChunkRecord[]): MergeWork | undefined {
-  const { merge, self, isLeader, chunkSetVersion } = input;
-  if (merge === undefined) {
-    const command = {
-      type: 'merge',
-      node: self,
-      inputs: inputs.map(({ object }) => object.name),
-      chunkSetVersion,
-    } as const;
-    return isLeader ? { kind: 'propose', command } : undefined;
-  }
+  const { merge, self, isLeader } = input;
+  if (merge === undefined) return isLeader ? proposal(inputs, input) : undefined;
   // Shard time does not advance in a filling shard, so the age of a step is measured with this node's clock alone.
   if (merge.result !== undefined) return planVerification(merge, merge.result, { ...input, nowMs: 0 });
   if (merge.node === self) return { kind: 'merge', record: merge };
   return isLeader ? { kind: 'propose', command: { type: 'mergeAbandoned', merge: merge.id } } : undefined;
 }
 
+/** A merge that is due goes first. It may erase the same data, and a long series of erasures must not slow lookups. */
 function planBegin(input: MergeInput): MergeWork | undefined {
-  const { runs, policy, erases, chunkSetVersion, self } = input;
-  const [due, erasure] = [chooseMerge(runs, policy), runsDownTo(runs, erases?.chunk)];
-  const isErased = erasure.length > due.length && hasDiskSpace(erasure, input, erases?.deadBytes);
-  const chosen = isErased ? erasure : limitToDiskSpace(due, input);
-  const inputs = chosen.map(({ object }) => object.name);
-  if (inputs.length === 0) return undefined;
-  return { kind: 'propose', command: { type: 'merge', node: self, inputs, chunkSetVersion } };
+  const { runs, policy, erasures = [] } = input;
+  const due = limitToDiskSpace(chooseMerge(runs, policy), input);
+  if (due.length > 0) return proposal(due, input);
+  for (const { chunk, hasWitnesses } of erasures) {
+    const isErased = ({ object }: ChunkRecord): boolean => object.name === chunk;
+    const read = runs
+      .slice(0, runs.findIndex(({ chunks }) => chunks.some(isErased)) + 1)
+      .flatMap(({ chunks }) => chunks);
+    const inputs = hasWitnesses ? read.filter(isErased) : read;
+    if (inputs.length > 0 && inputs.length <= inputsMax && hasDiskSpace(inputs, input))
+      return proposal(inputs, input, hasWitnesses);
+  }
+  return undefined;
+}
+
+function proposal(
+  chunks: readonly ChunkRecord[],
+  { self, chunkSetVersion }: MergeInput,
+  hasWitnesses = false,
+): MergeWork {
+  const inputs = chunks.map(({ object }) => object.name);
+  const command = { type: 'merge', node: self, inputs, chunkSetVersion } as const;
+  return { kind: 'propose', command: hasWitnesses ? { ...command, hasWitnesses } : command };
 }
 
 function planVerification(record: MergeRecord, result: MergeResult, input: MergeInput): MergeWork | undefined {
@@ -156,9 +167,10 @@ function limitToDiskSpace(due: readonly ChunkRecord[], input: MergeInput): reado
  */
 function hasDiskSpace(
   chunks: readonly ChunkRecord[],
-  { placement, policy, availableBytes }: MergeInput,
-  deadBytes = 0,
+  { placement, policy, availableBytes, erasures = [] }: MergeInput,
 ): boolean {
+  const names = new Set(chunks.map(({ object }) => object.name));
+  const deadBytes = erasures.reduce((sum, one) => sum + (names.has(one.chunk) ? one.deadBytes : 0), 0);
   const bytes = Math.max(0, bytesOf({ chunks }) - deadBytes);
   const share = Math.min(1, placement.redundancy / placement.nodes.length);
   return Math.min(bytes, share * bytes + policy.targetBytes) <= availableBytes;

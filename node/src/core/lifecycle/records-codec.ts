@@ -21,10 +21,11 @@ import type { ChunkRecord, GarbageRecord, GenerationRecord, MergeRecord, MergeRe
 
 const formatVersion = 1;
 
-function open(bytes: Uint8Array, what: string): ByteReader {
+function open(bytes: Uint8Array, what: string, newestVersion = formatVersion): ByteReader {
   const reader = new ByteReader(bytes);
   const version = reader.uint8();
-  if (version !== formatVersion) throw new DecodeError(`${what} of unknown version ${version}`);
+  if (version < formatVersion || version > newestVersion)
+    throw new DecodeError(`${what} of unknown version ${version}`);
   return reader;
 }
 
@@ -71,17 +72,21 @@ export function decodeGenerationRecord(bytes: Uint8Array): GenerationRecord {
   return record;
 }
 
+/** The version of a chunk record that has `erasedRevision`. */
+const erasedChunkVersion = 2;
+
 export function encodeChunkRecord(record: ChunkRecord): Uint8Array {
-  const writer = new ByteWriter().uint8(formatVersion);
+  const writer = new ByteWriter().uint8(record.erasedRevision === undefined ? formatVersion : erasedChunkVersion);
   writeChunkObject(writer, record.object);
   writer.varint(record.firstGeneration).varint(record.lastGeneration).varint(record.level).varint(record.addedVersion);
   writeTexts(writer, record.holders);
+  if (record.erasedRevision !== undefined) writer.varint(record.erasedRevision);
   return writer.finish();
 }
 
 /** @throws DecodeError */
 export function decodeChunkRecord(bytes: Uint8Array): ChunkRecord {
-  const reader = open(bytes, 'chunk record');
+  const reader = open(bytes, 'chunk record', erasedChunkVersion);
   const record: ChunkRecord = {
     object: readChunkObject(reader),
     firstGeneration: reader.varint(),
@@ -89,6 +94,7 @@ export function decodeChunkRecord(bytes: Uint8Array): ChunkRecord {
     level: reader.varint(),
     addedVersion: reader.varint(),
     holders: readTexts(reader),
+    ...(bytes[0] === erasedChunkVersion && { erasedRevision: reader.varint() }),
   };
   reader.end();
   return record;
@@ -113,12 +119,13 @@ export function decodeGarbageRecord(bytes: Uint8Array): GarbageRecord {
 }
 
 /**
- * Version 2 of the merge record adds `headsAsOfMs`, and version 3 adds `progress`. A record has the lowest version that
- * holds its fields.
+ * Version 2 of the merge record adds `headsAsOfMs`, version 3 `progress`, and version 4 `witnessGeneration`. A record
+ * has the lowest version that holds its fields.
  */
-const mergeVersions = { first: formatVersion, withHeads: 2, withProgress: 3 };
+const mergeVersions = { first: formatVersion, withHeads: 2, withProgress: 3, withWitnesses: 4 };
 
-function versionOfMerge({ headsAsOfMs, progress }: MergeRecord): number {
+function versionOfMerge({ headsAsOfMs, progress, witnessGeneration }: MergeRecord): number {
+  if (witnessGeneration !== undefined) return mergeVersions.withWitnesses;
   if (progress !== undefined) return mergeVersions.withProgress;
   return headsAsOfMs > 0 ? mergeVersions.withHeads : mergeVersions.first;
 }
@@ -130,10 +137,12 @@ export function encodeMergeRecord(record: MergeRecord): Uint8Array {
   writeTexts(writer, record.inputs);
   writeMaybe(writer, record.result, (result) => writeMergeResult(writer, result));
   if (version >= mergeVersions.withHeads) writer.varint(record.headsAsOfMs);
-  if (record.progress !== undefined) {
-    writer.varint(record.progress.length);
-    for (const { node, steps } of record.progress) writer.text(node).varint(steps);
+  if (version >= mergeVersions.withProgress) {
+    const { progress = [] } = record;
+    writer.varint(progress.length);
+    for (const { node, steps } of progress) writer.text(node).varint(steps);
   }
+  if (record.witnessGeneration !== undefined) writer.varint(record.witnessGeneration);
   return writer.finish();
 }
 
@@ -154,6 +163,7 @@ export function decodeMergeRecord(bytes: Uint8Array): MergeRecord {
     ...(version >= mergeVersions.withProgress && {
       progress: readList(reader, () => ({ node: reader.text(), steps: reader.varint() })),
     }),
+    ...(version >= mergeVersions.withWitnesses && { witnessGeneration: reader.varint() }),
   };
   reader.end();
   return record;

@@ -82,6 +82,8 @@ export interface ChunkRecord {
   readonly level: number;
   /** Chunk-set version at which the chunk was added to the set. */
   readonly addedVersion: number;
+  /** Set if an erasure wrote the chunk. It then has no row that a change up to this revision has superseded. */
+  readonly erasedRevision?: Revision;
   /** Nodes that reported a copy. */
   readonly holders: readonly NodeId[];
 }
@@ -122,14 +124,16 @@ export interface MergeRecord {
   readonly term: number;
   readonly startedAtMs: number;
   /**
-   * For every stream head row written before this shard time, the input chunks contain that row or a newer version of
-   * it. 0 if no such time is known.
+   * For every stream head row written before this shard time, the inputs and witnesses contain that row or a newer
+   * version of it. 0 if no such time is known.
    */
   readonly headsAsOfMs: number;
   /** The node that reads the inputs and writes the outputs. */
   readonly node: NodeId;
   /** Names of the chunks to merge, all of which are in the chunk set. */
   readonly inputs: readonly string[];
+  /** Set for an erasure. Its witnesses are the other chunks up to this generation; see `witnessesOf`. */
+  readonly witnessGeneration?: number;
   /** Undefined until the outputs are in the object store. */
   readonly result: MergeResult | undefined;
   /** One entry for each node that has reported progress in verifying the result. The latest report comes first. */

@@ -187,7 +187,8 @@ describe('a split that divides chunks', () => {
     await cluster.upload();
     const dueMs = cluster.chunks.cluster.nowMs + 10_000;
     await cluster.chunks.until('the deadline', () => cluster.chunks.cluster.nowMs > dueMs, 1000);
-    expect(await secrets()).toEqual([]);
+    // The tombstone in the creator index stays in the newer run. It has the creator ID, but names no link.
+    expect(await secrets()).toEqual([expect.stringMatching(/^\W+secret\W+$/)]);
     expect(await cluster.write(createLink('a-live'))).toEqual([{ kind: 'taken', dead: true }]);
   });
 

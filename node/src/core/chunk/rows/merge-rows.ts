@@ -28,6 +28,11 @@ export interface MergeOptions {
    * undefined, rows are kept unchanged.
    */
   readonly retention?: Pick<RetainedRows, 'remainderOf'> | undefined;
+  /**
+   * If set, only the rows of this source are returned or reported as dropped. The other sources are witnesses: their rows
+   * only supersede its rows and inform `retention`.
+   */
+  readonly onlySource?: number;
   /** Called in key order with each key and the size of all rows before it. The merge ends once it returns true. */
   readonly endsBefore?: ((key: Uint8Array, readBytes: number) => boolean) | undefined;
 }
@@ -60,8 +65,10 @@ export async function* mergeRows(
         const row = cursor.take();
         readBytes += row.key.length + row.value.length;
         const remainder = cursor === winner ? remainderOf(row, options) : undefined;
-        if (remainder !== undefined) batch.push(remainder);
-        if (remainder !== row) options.dropped(row, remainder, cursor.source);
+        if (options.onlySource === undefined || options.onlySource === cursor.source) {
+          if (remainder !== undefined) batch.push(remainder);
+          if (remainder !== row) options.dropped(row, remainder, cursor.source);
+        }
         if (cursor.isEmpty) await cursor.fill();
       }
       if (batch.length === 0 || (batch.length < batchRows && readBytes - yieldedBytes < batchBytes)) continue;

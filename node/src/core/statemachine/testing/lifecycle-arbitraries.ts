@@ -67,6 +67,13 @@ export const lifecycleCommand: fc.Arbitrary<LifecycleCommand> = fc.oneof(
     inputs: fc.uniqueArray(name, { minLength: 1, maxLength: 4 }),
     chunkSetVersion: count,
   }),
+  fc.record({
+    type: fc.constant('merge' as const),
+    node,
+    inputs: fc.tuple(name),
+    chunkSetVersion: count,
+    hasWitnesses: fc.constant(true as const),
+  }),
   fc.record({ type: fc.constant('merged' as const), merge: count, outputs: objects, dropped }),
   fc.record({ type: fc.constant('verifying' as const), merge: count, node, steps: count }),
   fc.record({ type: fc.constant('replace' as const), merge: count, node, placement }),
@@ -75,7 +82,7 @@ export const lifecycleCommand: fc.Arbitrary<LifecycleCommand> = fc.oneof(
 
 const holders = fc.array(node, { maxLength: 3 });
 
-export const chunkRecord: fc.Arbitrary<ChunkRecord> = fc.record({
+const mergedChunk: fc.Arbitrary<ChunkRecord> = fc.record({
   object,
   firstGeneration: count,
   lastGeneration: count,
@@ -83,6 +90,11 @@ export const chunkRecord: fc.Arbitrary<ChunkRecord> = fc.record({
   addedVersion: count,
   holders,
 });
+
+export const chunkRecord: fc.Arbitrary<ChunkRecord> = fc.oneof(
+  mergedChunk,
+  fc.tuple(mergedChunk, count).map(([record, erasedRevision]) => ({ ...record, erasedRevision })),
+);
 
 const unverifiedMerge: fc.Arbitrary<MergeRecord> = fc.record({
   id: count,
@@ -105,4 +117,7 @@ export const mergeRecord: fc.Arbitrary<MergeRecord> = fc.oneof(
   fc
     .tuple(unverifiedMerge, fc.array(fc.record({ node, steps: count }), { minLength: 1, maxLength: 3 }))
     .map(([record, progress]) => ({ ...record, progress })),
+  fc
+    .tuple(unverifiedMerge, fc.array(fc.record({ node, steps: count }), { maxLength: 3 }), count)
+    .map(([record, progress, witnessGeneration]) => ({ ...record, progress, witnessGeneration })),
 );

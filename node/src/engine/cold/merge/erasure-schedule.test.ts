@@ -85,7 +85,7 @@ it('a chunk with deleted messages is merged once it is old enough', async () => 
     const found = [];
     for (let i = 0; i < 6; i++) {
       await search();
-      found.push(schedule.overdueChunk(1)?.chunk === made.record.object.name);
+      found.push(schedule.overdue(1)[0]?.chunk === made.record.object.name);
     }
     return found;
   };
@@ -100,9 +100,9 @@ it('a chunk that appears after a search is not merged until the next search', as
   await search();
   watch.latest = [shardWith(2, made)];
   await search();
-  expect(schedule.overdueChunk(1)).toBeUndefined();
+  expect(schedule.overdue(1)[0]).toBeUndefined();
   await search();
-  expect(schedule.overdueChunk(1)).toBeDefined();
+  expect(schedule.overdue(1)[0]).toBeDefined();
 });
 
 it('a chunk with deleted messages is merged even if it was adopted from another cluster', async () => {
@@ -110,7 +110,7 @@ it('a chunk with deleted messages is merged even if it was adopted from another 
   const { schedule, search } = await scheduleOf([adopted], { ageMs: settings.rewriteAfterMs });
   await search();
   await search();
-  expect(schedule.overdueChunk(1)?.chunk).toBe(adopted.record.object.name);
+  expect(schedule.overdue(1)[0]?.chunk).toBe(adopted.record.object.name);
 });
 
 it('a process finds deleted messages even if it runs for less than one search interval', async () => {
@@ -120,7 +120,7 @@ it('a process finds deleted messages even if it runs for less than one search in
     await rest();
   }
   expect(seen.searches).toBe(1);
-  expect(schedule.overdueChunk(1)).toBeDefined();
+  expect(schedule.overdue(1)[0]).toBeDefined();
 });
 
 it('a node that leads only briefly, as in a rolling restart, does not search for deleted messages', async () => {
@@ -140,21 +140,21 @@ it('if a loss of leadership interrupts a search, the search is repeated', async 
   roundAfter(settings.searchEveryMs);
   roundAfter(0, false);
   await rest();
-  expect(schedule.overdueChunk(1)).toBeUndefined();
+  expect(schedule.overdue(1)[0]).toBeUndefined();
   roundAfter(0);
   roundAfter(settings.searchEveryMs / 10);
   await rest();
-  expect(schedule.overdueChunk(1)).toBeDefined();
+  expect(schedule.overdue(1)[0]).toBeDefined();
 });
 
 it('a chunk that is no longer in the chunk set is not merged', async () => {
   const { schedule, watch, search } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
   await search();
   await search();
-  expect(schedule.overdueChunk(1)).toBeDefined();
+  expect(schedule.overdue(1)[0]).toBeDefined();
   watch.latest = [shardWith(2, chunk('2'))];
   schedule.round(watch.latest, role);
-  expect(schedule.overdueChunk(1)).toBeUndefined();
+  expect(schedule.overdue(1)[0]).toBeUndefined();
 });
 
 it('a merge that a split has interrupted is due again without another search', async () => {
@@ -165,15 +165,15 @@ it('a merge that a split has interrupted is due again without another search', a
   const idle = shardWith(1, made);
   const merge = { id: 9, term: 1, startedAtMs: 0, headsAsOfMs: 0, node: 'n', inputs: [name], result: undefined };
   schedule.round([{ ...idle, records: { ...idle.records, merge } }], role);
-  expect(schedule.overdueChunk(1)).toBeUndefined();
+  expect(schedule.overdue(1)[0]).toBeUndefined();
   const succession = { id: 2, from: [1], into: [], isAutomatic: false, dividesChunks: true, startedAtMs: 0 };
   schedule.round([idle], { ...role, map: { succession } });
-  expect(schedule.overdueChunk(1)?.chunk).toBe(name);
+  expect(schedule.overdue(1)[0]?.chunk).toBe(name);
 });
 
 it('a future date does not postpone the erasure of a chunk', async () => {
   const made = chunk('1');
   const { schedule, search } = await scheduleOf([made], { ageMs: -365 * 86_400_000 });
   await search();
-  expect(schedule.overdueChunk(1)?.chunk).toBe(made.record.object.name);
+  expect(schedule.overdue(1)[0]?.chunk).toBe(made.record.object.name);
 });

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { isBeingDivided } from '../../../core/cluster/cluster-map.ts';
+import { isBeingDivided, levelOf } from '../../../core/cluster/cluster-map.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isRetentionHeld, largeJumpMs } from '../../../core/cluster/retention-hold.ts';
 import { bytesOf } from '../../../core/lifecycle/choose-merge.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
+import { witnessLevel } from '../../../core/lifecycle/merge-events.ts';
 import type { Erasure } from '../../../core/lifecycle/plan-merges.ts';
 import type { ChunkRecord } from '../../../core/lifecycle/types.ts';
+import type { LifecycleRecords } from '../../../core/lifecycle/view.ts';
 import { findPurgedLinks } from '../../links/find-purged-links.ts';
 import { BackgroundWork } from '../base/background-work.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import type { NodeRole } from '../base/node-role.ts';
 import type { ShardWatch, WatchedShard } from '../base/shard-watch.ts';
-import { findDeadMessages, mayHaveStreams } from './find-dead-messages.ts';
+import { completeUntilMs, findDeadMessages, mayHaveStreams } from './find-dead-messages.ts';
 import { findExpiredEvents } from './find-expired-events.ts';
 import { oldChunks } from './old-chunks.ts';
 
@@ -28,7 +30,7 @@ export interface ErasureSettings {
 }
 
 type ErasureRole = Pick<NodeRole, 'leads' | 'lowDiskShards'> & {
-  readonly map: Pick<ClusterMap, 'succession' | 'clock'>;
+  readonly map: Pick<ClusterMap, 'succession' | 'clock' | 'level'>;
 };
 
 interface Found extends Erasure {
@@ -51,6 +53,7 @@ interface Search {
   readonly tenure: Tenure;
   readonly period: number;
   readonly isLowOnDisk: boolean;
+  readonly hasWitnesses: boolean;
 }
 
 /**
@@ -75,7 +78,7 @@ const spread = 0.618;
 /**
  * Enforces `streams.eraseWithinMs` by scanning the shards that this node leads for deleted messages, purged links and
  * expired events in old chunks. A chunk is rewritten only if two consecutive scans find such data in it, so that each
- * new deletion does not trigger its own rewrite.
+ * new deletion does not trigger its own rewrite. `planMerges` then rewrites these chunks one at a time.
  *
  * The schedule is not persisted. Chunk ages come from the object store, and scan periods from the clock. A new leader
  * has no scan history, so it scans early and acts on the first result.
@@ -92,7 +95,7 @@ export class ErasureSchedule {
   readonly #pausedUntilMs = new Map<ShardId, number>();
   /** The time at which each shard's last scan ended, on the monotonic clock. */
   readonly #searchedAtMs = new Map<ShardId, number>();
-  readonly #found = new Map<ShardId, Found>();
+  readonly #found = new Map<ShardId, readonly Found[]>();
   /** The chunks in which each shard's last scan found dead messages. */
   readonly #suspects = new Map<ShardId, { readonly period: number; readonly chunks: ReadonlySet<string> }>();
   /** The time at which each shard's scans started failing, on the monotonic clock. */
@@ -115,20 +118,13 @@ export class ErasureSchedule {
     for (const shard of this.#tenures.keys()) if (!leads.has(shard)) this.#tenures.delete(shard);
     const { clock, observer } = this.#context;
     for (const { shard, records } of shards) {
-      const found = this.#found.get(shard);
-      // Mark the chunk as merged even if the merge later fails, so that repeated attempts cannot starve other merges.
-      // The next scan triggers a retry.
-      if (found !== undefined && records.merge !== undefined)
-        found.wasMerged ||= records.merge.inputs.includes(found.chunk);
-      // A split takes the place of the merge. If the split is abandoned, the merge must start at once.
-      if (found !== undefined && isBeingDivided(map, shard)) found.wasMerged = false;
-      if (found !== undefined && !records.chunks.some(({ object }) => object.name === found.chunk))
-        this.#found.delete(shard);
+      this.#follow(shard, records, isBeingDivided(map, shard));
       if (!leads.has(shard) || isRetentionHeld(map, clock.nowMs())) continue;
       const period = Math.floor(clock.nowMs() / this.#settings.searchEveryMs + spread * shard);
       const tenure = this.#tenures.get(shard) ?? { sinceMs: clock.monotonicMs(), period };
       this.#tenures.set(shard, tenure);
-      const search = { shard, tenure, period, isLowOnDisk: lowDiskShards.has(shard) };
+      const hasWitnesses = levelOf(map) >= witnessLevel;
+      const search = { shard, tenure, period, isLowOnDisk: lowDiskShards.has(shard), hasWitnesses };
       if (this.#isDue(search))
         this.#work.start(`the search for deleted messages in shard ${shard}`, async () => this.#run(search));
     }
@@ -136,21 +132,32 @@ export class ErasureSchedule {
     observer.deadMessageAges(new Map(led.map(({ shard }) => [shard, this.#ageOf(shard)])));
   }
 
-  /** Returns a chunk that must be rewritten to erase dead messages. */
-  overdueChunk(shard: ShardId): Erasure | undefined {
+  /** Returns the chunks that must be rewritten now, oldest run first. */
+  overdue(shard: ShardId): readonly Erasure[] {
+    return (this.#found.get(shard) ?? []).filter(({ wasMerged }) => !wasMerged);
+  }
+
+  #follow(shard: ShardId, { chunks, merge }: LifecycleRecords, isDivided: boolean): void {
     const found = this.#found.get(shard);
-    return found?.wasMerged === true ? undefined : found;
+    if (found === undefined) return;
+    const names = new Set(chunks.map(({ object }) => object.name));
+    const left = found.filter(({ chunk }) => names.has(chunk));
+    // Mark a chunk as merged even if the merge later fails, so that repeated attempts cannot starve the other chunks. A
+    // split takes the place of the merge. If the split is abandoned, the merge must start at once.
+    for (const one of left) one.wasMerged = !isDivided && (one.wasMerged || merge?.inputs.includes(one.chunk) === true);
+    if (left.length === 0) this.#found.delete(shard);
+    else this.#found.set(shard, left);
   }
 
   #ageOf(shard: ShardId): number {
     const { clock } = this.#context;
-    const [found, failingSinceMs] = [this.#found.get(shard), this.#failingSinceMs.get(shard)];
-    const foundMs = found === undefined ? 0 : clock.nowMs() - found.writtenMs;
+    const failingSinceMs = this.#failingSinceMs.get(shard);
+    const foundMs = (this.#found.get(shard) ?? []).map(({ writtenMs }) => clock.nowMs() - writtenMs);
     // While scans are failing, assume the worst case, which is that a chunk became due for a rewrite when the failures
     // began.
     const unknownMs =
       failingSinceMs === undefined ? 0 : this.#settings.rewriteAfterMs + clock.monotonicMs() - failingSinceMs;
-    return Math.max(0, foundMs, unknownMs);
+    return Math.max(0, ...foundMs, unknownMs);
   }
 
   #isDue({ shard, tenure, period, isLowOnDisk }: Search): boolean {
@@ -180,32 +187,45 @@ export class ErasureSchedule {
   }
 
   async #search(search: Search): Promise<void> {
-    const { shard, period, isLowOnDisk } = search;
+    const { shard, period, isLowOnDisk, hasWitnesses } = search;
     const latest = (): WatchedShard | undefined => this.#latest(search);
     const chunks = (): readonly ChunkRecord[] => latest()?.records.chunks ?? [];
     const { rewriteAfterMs, searchEveryMs } = this.#settings;
     const ageMs = isLowOnDisk ? 0 : rewriteAfterMs - searchEveryMs;
-    const purged = await findPurgedLinks(this.#context, chunks(), () => latest() !== undefined);
+    const purged = await findPurgedLinks(this.#context, chunks(), {
+      hasWitnesses,
+      isWanted: () => latest() !== undefined,
+    });
     const stale = new Set([...purged, ...(await findExpiredEvents(this.#context, chunks()))]);
     const isSuspect = (chunk: ChunkRecord): boolean => mayHaveStreams(chunk) || stale.has(chunk.object.name);
     const written = await oldChunks(this.#context, shard, chunks().filter(isSuspect), ageMs);
     if (!chunks().some((chunk) => isSuspect(chunk) && written.has(chunk.object.name))) return;
     const messages = await findDeadMessages(this.#context, latest);
-    const dead = { ...messages, chunks: new Set([...messages.chunks, ...stale]) };
-    if (latest() === undefined) return;
+    const dead = new Set([...messages.chunks, ...stale]);
+    const watched = latest();
+    if (watched === undefined) return;
     const last = this.#suspects.get(shard);
-    const before = last !== undefined && last.period >= period - 1 ? last.chunks : dead.chunks;
-    this.#suspects.set(shard, { period, chunks: dead.chunks });
-    const isWorthwhile = isLowOnDisk && dead.bytes >= worthwhile * bytesOf({ chunks: chunks() });
-    const oldMs = this.#context.clock.nowMs() - (isWorthwhile ? 0 : rewriteAfterMs);
-    const isOld = (writtenMs: number | undefined): boolean =>
-      writtenMs !== undefined && (writtenMs <= oldMs || writtenMs - this.#context.clock.nowMs() > largeJumpMs);
-    const isDue = (name: string): boolean => dead.chunks.has(name) && before.has(name) && isOld(written.get(name));
-    const names = runsOf(chunks()).flatMap((run) => run.chunks.map(({ object }) => object.name));
-    // Pick the oldest chunk that is due. Runs are ordered from newest to oldest.
-    const chunk = names.findLast(isDue);
-    if (chunk === undefined) return;
-    const found = { chunk, deadBytes: dead.bytes, writtenMs: written.get(chunk) ?? 0, wasMerged: false };
+    const before = last !== undefined && last.period >= period - 1 ? last.chunks : dead;
+    this.#suspects.set(shard, { period, chunks: dead });
+    const nowMs = this.#context.clock.nowMs();
+    const isBy = (writtenMs: number, timeMs: number): boolean => writtenMs <= timeMs || writtenMs - nowMs > largeJumpMs;
+    // The rows that a shard has inherited are not ordered by revision, so `erasedRevision` is valid only once they have
+    // left the hot tier. They are older than all of the shard's objects.
+    const hotSinceMs = completeUntilMs(this.#context, watched);
+    if (![...written.values()].some((writtenMs) => isBy(writtenMs, hotSinceMs))) return;
+    const isWorthwhile = isLowOnDisk && messages.bytes >= worthwhile * bytesOf({ chunks: chunks() });
+    const withMessages = chunks().filter(({ object }) => messages.chunks.has(object.name));
+    const deadShare = messages.bytes / bytesOf({ chunks: withMessages });
+    const oldestFirst = runsOf(chunks())
+      .toReversed()
+      .flatMap((run) => run.chunks);
+    const found = oldestFirst.flatMap(({ object: { name, sizeBytes } }) => {
+      const writtenMs = written.get(name);
+      if (writtenMs === undefined || !dead.has(name) || !before.has(name)) return [];
+      if (!isBy(writtenMs, nowMs - (isWorthwhile ? 0 : rewriteAfterMs))) return [];
+      const deadBytes = messages.chunks.has(name) ? deadShare * sizeBytes : 0;
+      return { chunk: name, deadBytes, hasWitnesses, writtenMs, wasMerged: false };
+    });
     this.#found.set(shard, found);
   }
 

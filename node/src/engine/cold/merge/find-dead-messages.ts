@@ -81,7 +81,7 @@ function storedBytes({ keptBytes, deadBytes }: Progress, chunks: readonly ChunkR
 const sizeOf = (row: ChunkRow | undefined): number => (row === undefined ? 0 : row.key.length + row.value.length);
 
 /** Returns the time at which age limits are evaluated. It is the time that a full merge would use if it started now. */
-function completeUntilMs({ clock }: ChunkContext, { view, records: { chunks } }: WatchedShard): number {
+export function completeUntilMs({ clock }: ChunkContext, { view, records: { chunks } }: WatchedShard): number {
   const inputs = chunks.map(({ object }) => object.name);
   const timeMs = Math.max(view.timeMs, clock.nowMs());
   return coveredUntilMs({ inputs }, { chunks, generations: view.generations, timeMs });

@@ -28,7 +28,8 @@ const ranges: readonly EventRange[] = [
   { gte: firstClickKey, lt: Uint8Array.of(namespaces.eventByTime + 1), isOldest: isPast },
   // The position of a run is later than its date only after a correction of the time.
   { ...recordsOf('eventRun'), isOldest: (_, nowMs, key) => !isFuture(placeOfRun(key.subarray(1)).positionMs, nowMs) },
-  // Origins are ordered by code.
+  // These are ordered by code, and can be in another chunk than the index by time.
+  { ...recordsOf('event'), isOldest: () => false },
   { ...recordsOf('linkOrigin'), isOldest: () => false },
 ];
 
@@ -38,7 +39,7 @@ function recordsOf(kind: RecordKind): Pick<EventRange, 'gte' | 'lt'> {
 }
 
 /**
- * Returns the names of the chunks whose oldest event has expired. Ordinary merges rarely reach the oldest run, so it
+ * Returns the names of the chunks with an expired event. Ordinary merges rarely reach the oldest run, so it
  * would keep such events indefinitely.
  * @throws ObjectStoreError, ObjectMissingError, ChunkCorruptError
  */

@@ -31,7 +31,7 @@ export interface MergeSettings {
 
 /**
  * Drives chunk merges. A merge is due when a point lookup could have to read too many chunks (`chunks.maxCandidates`),
- * or when a chunk has held deleted messages for too long. This class proposes merges for the shards that this node
+ * or when a chunk has held deleted data for too long. This class proposes merges for the shards that this node
  * leads, executes the merges assigned to this node, and verifies the merges that other nodes have executed. It does
  * the same for the slices of a split.
  */
@@ -39,7 +39,7 @@ export class MergeDriver {
   readonly #context: ChunkContext;
   readonly #settings: MergeSettings;
   readonly #watch: ShardWatch;
-  readonly #erasures: Pick<ErasureSchedule, 'overdueChunk'>;
+  readonly #erasures: Pick<ErasureSchedule, 'overdue'>;
   readonly #merges: BackgroundWork;
   readonly #verifications: BackgroundWork;
   /** For each shard, the ID of the latest merge that this node has verified. */
@@ -63,7 +63,7 @@ export class MergeDriver {
   constructor(
     context: ChunkContext,
     watch: ShardWatch,
-    erasures: Pick<ErasureSchedule, 'overdueChunk'>,
+    erasures: Pick<ErasureSchedule, 'overdue'>,
     settings: MergeSettings,
   ) {
     this.#context = context;
@@ -111,18 +111,18 @@ export class MergeDriver {
   #plan(watched: WatchedShard, role: NodeRole): MergeWork | undefined {
     const { shard, view, records } = watched;
     const { merge } = records;
-    const erases = this.#erasures.overdueChunk(shard);
-    const isIdle = erases === undefined && this.#idleAt.get(shard) === view.lifecycleVersion;
+    const erasures = this.#erasures.overdue(shard);
+    const isIdle = erasures.length === 0 && this.#idleAt.get(shard) === view.lifecycleVersion;
     const mayBegin = merge === undefined && role.leads.has(shard) && !isIdle;
     if (merge === undefined && !mayBegin) return undefined;
     const work = planMerges({
       ...this.#inputOf(watched, role),
-      ...(mayBegin && { runs: runsOf(records.chunks), erases, availableBytes: this.#context.files.availableBytes() }),
+      ...(mayBegin && { runs: runsOf(records.chunks), erasures, availableBytes: this.#context.files.availableBytes() }),
     });
     if (mayBegin && work === undefined) {
       this.#idleAt.set(shard, view.lifecycleVersion);
-      // There is not enough disk space for the merge that erases messages. Check again after a pause.
-      if (erases !== undefined) this.#pause(shard);
+      // There is not enough disk space for any erasure. Check again after a pause.
+      if (erasures.length > 0) this.#pause(shard);
     }
     return work;
   }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { concatBytes, copyBytes, emptyBytes, keyAfter, toHex } from '@shortlink/common/bytes.ts';
 import type { ChunkRange } from '../../../core/chunk/chunk-reader.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
@@ -10,7 +11,7 @@ import { RowSum } from '../../../core/chunk/rows/row-sum.ts';
 import { accountsFor, partOfTarget, rangesOfTarget } from '../../../core/chunk/rows/target-rows.ts';
 import type { Target } from '../../../core/chunk/rows/target-rows.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
-import { nothingOlder } from '../../../core/lifecycle/merge-rules.ts';
+import { nothingOlder, witnessesOf } from '../../../core/lifecycle/merge-rules.ts';
 import type { ChunkRecord, DroppedRows, MergeRecord } from '../../../core/lifecycle/types.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import { headKeyOf, parseStreamKey } from '../../../core/statemachine/rows/stream-keys.ts';
@@ -38,6 +39,8 @@ export interface MergeSources {
   /** Returns false once the merge has ended. */
   readonly isWanted: () => boolean;
 }
+
+type RetainingOptions = MergeOptions & { readonly retention: RetainedRows };
 
 /**
  * Merges the rows of several chunks, and tallies the dropped ones: superseded rows and deleted stream messages. The
@@ -72,7 +75,7 @@ export class MergedRows {
       if (remainder === undefined) this.#dropped++;
     };
     const options = { describe: describeStateRow, dropped, nothingOlder: nothingOlder(this.inputs, chunks), retention };
-    const merged = slice === undefined ? this.#merge([{ gte: emptyBytes }], options) : this.#mergeSlice(slice, options);
+    const merged = slice === undefined ? this.#mergeWhole(options) : this.#mergeSlice(slice, options);
     for await (const rows of merged) {
       await this.#context.yieldThread();
       if (!isWanted()) throw new MergeStoppedError('the merge is no longer active');
@@ -90,20 +93,26 @@ export class MergedRows {
     return this.#end;
   }
 
-  async *#mergeSlice(
-    { target, start, endsBefore }: Slice,
-    options: MergeOptions & { readonly retention: RetainedRows },
-  ): SortedRows {
+  async *#mergeWhole(options: RetainingOptions): SortedRows {
+    const witnesses = witnessesOf(this.#sources.record, this.#sources.chunks);
+    if (witnesses.length === 0) return yield* this.#merge(this.inputs, [{ gte: emptyBytes }], options);
+    const input = defined(this.inputs[0], 'input of an erasure');
+    const chunks = [input, ...witnesses];
+    const { firstKey, lastKey } = input.object;
+    await this.#readHeadBefore(firstKey, chunks, options.retention);
+    const all = [{ gte: firstKey, lt: keyAfter(lastKey) }];
+    // Older runs supersede nothing, but may have the newest head of a stream: deleting a message rewrites only its batch.
+    const streams = rangesFrom(Uint8Array.of(namespaces.stream), all);
+    const runs = runsOf(chunks);
+    const onlySource = runs.findIndex((run) => run.chunks.includes(input));
+    const sources = runs.map((run, i) => rowsOfRun(this.#context, run, i <= onlySource ? all : streams));
+    yield* mergeRows(sources, { ...options, onlySource });
+  }
+
+  async *#mergeSlice({ target, start, endsBefore }: Slice, options: RetainingOptions): SortedRows {
     const { retention } = options;
-    // A slice can begin within a stream, whose head decides which messages are kept.
-    const stream = start[0] === namespaces.stream ? parseStreamKey(start.subarray(1)) : undefined;
-    if (stream !== undefined) {
-      const gte = concatBytes(start.subarray(0, 1), headKeyOf(stream));
-      const newest = { describe: describeStateRow, dropped: () => {}, nothingOlder: () => false };
-      for await (const heads of this.#merge([{ gte, lt: keyAfter(gte) }], newest))
-        for (const head of heads) retention.remainderOf(head);
-    }
-    yield* this.#merge(rangesFrom(start, rangesOfTarget(target)), {
+    await this.#readHeadBefore(start, this.inputs, retention);
+    yield* this.#merge(this.inputs, rangesFrom(start, rangesOfTarget(target)), {
       ...options,
       retention: {
         remainderOf(row) {
@@ -118,10 +127,20 @@ export class MergedRows {
     });
   }
 
-  #merge(ranges: readonly ChunkRange[], options: MergeOptions): SortedRows {
+  /** A slice or an erasure can begin within a stream, whose head decides which messages are kept. */
+  async #readHeadBefore(start: Uint8Array, chunks: readonly ChunkRecord[], retention: RetainedRows): Promise<void> {
+    const stream = start[0] === namespaces.stream ? parseStreamKey(start.subarray(1)) : undefined;
+    if (stream === undefined) return;
+    const gte = concatBytes(start.subarray(0, 1), headKeyOf(stream));
+    const newest = { describe: describeStateRow, dropped: () => {}, nothingOlder: () => false };
+    for await (const heads of this.#merge(chunks, [{ gte, lt: keyAfter(gte) }], newest))
+      for (const head of heads) retention.remainderOf(head);
+  }
+
+  #merge(chunks: readonly ChunkRecord[], ranges: readonly ChunkRange[], options: MergeOptions): SortedRows {
     // The key ranges within a run do not overlap, so one reader per run is enough.
     return mergeRows(
-      runsOf(this.inputs).map((run) => rowsOfRun(this.#context, run, ranges)),
+      runsOf(chunks).map((run) => rowsOfRun(this.#context, run, ranges)),
       options,
     );
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { toHex } from '@shortlink/common/bytes.ts';
+import { compareBytes, toHex } from '@shortlink/common/bytes.ts';
 import { ChunkWriter } from '../../../core/chunk/chunk-writer.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
 import { describeStateRow } from '../../../core/chunk/rows/describe-state-row.ts';
@@ -8,6 +8,8 @@ import { chunkName } from '../../../core/lifecycle/chunk-names.ts';
 import type { ChunkNameParts } from '../../../core/lifecycle/chunk-names.ts';
 import { shareKeys } from '../../../core/lifecycle/chunk-set.ts';
 import type { ChunkFormat, ChunkObject, ChunkRecord } from '../../../core/lifecycle/types.ts';
+import { namespaces } from '../../../core/statemachine/rows/keys.ts';
+import { recordKinds } from '../../../core/statemachine/rows/record-row.ts';
 import type { ChunkContext } from '../base/chunk-context.ts';
 import { objectOf } from '../object-store/chunk-object.ts';
 import { ObjectSink } from '../object-store/object-sink.ts';
@@ -33,6 +35,19 @@ const attemptBytes = 8;
 /** The estimated compression ratio of rows that are still buffered. */
 const compression = 4;
 
+/**
+ * The keys that separate rows with different reasons for an erasure: links, their indexes and key-value pairs, records
+ * such as clicks, events, and streams.
+ */
+const borders: readonly Uint8Array[] = [
+  Uint8Array.of(namespaces.link + 1),
+  Uint8Array.of(namespaces.record),
+  Uint8Array.of(namespaces.record, recordKinds.event),
+  Uint8Array.of(namespaces.stream),
+];
+/** An output below both this size and this share of the target continues across a border, as it is cheap to rewrite. */
+const small = { bytes: 64 * 1024, share: 1 / 8 };
+
 interface OpenOutput {
   readonly name: string;
   readonly writer: ChunkWriter;
@@ -43,7 +58,7 @@ interface OpenOutput {
 
 /**
  * Writes a merge's rows to the object store as chunks of about `chunks.mergeTargetBytes` each. An output is closed
- * early if its index fills up.
+ * early at a border, or if its index fills up.
  */
 export class OutputWriter {
   readonly #context: OutputContext;
@@ -52,6 +67,8 @@ export class OutputWriter {
   #open: OpenOutput | undefined;
   #emittedBytes = 0;
   #pacedBytes = 0;
+  /** The borders after the last row. */
+  #borders = borders;
 
   constructor(context: OutputContext, options: OutputOptions) {
     this.#context = context;
@@ -60,13 +77,15 @@ export class OutputWriter {
 
   /** @throws ObjectStoreError */
   async add(rows: readonly ChunkRow[]): Promise<void> {
+    const { targetBytes } = this.#options;
     for (const row of rows) {
-      if (this.#open?.writer.canAdd(row) === false) await this.#end();
+      const endsAtBorder =
+        this.#crossesBorder(row.key) && this.#openBytes >= Math.min(small.bytes, small.share * targetBytes);
+      if (endsAtBorder || this.#open?.writer.canAdd(row) === false) await this.#end();
       const open = (this.#open ??= this.#begin(row.key));
       open.writer.add(row);
       open.lastKey = row.key;
-      const bytes = this.#emittedBytes + open.writer.waitingBytes / compression;
-      if (bytes >= this.#options.targetBytes) await this.#end();
+      if (this.#openBytes >= targetBytes) await this.#end();
     }
     await this.#flush();
   }
@@ -85,6 +104,17 @@ export class OutputWriter {
   async abort(): Promise<void> {
     await this.#open?.sink.abort();
     this.#open = undefined;
+  }
+
+  get #openBytes(): number {
+    return this.#open === undefined ? 0 : this.#emittedBytes + this.#open.writer.waitingBytes / compression;
+  }
+
+  #crossesBorder(key: Uint8Array): boolean {
+    const next = this.#borders[0];
+    if (next === undefined || compareBytes(key, next) < 0) return false;
+    this.#borders = borders.filter((border) => compareBytes(key, border) < 0);
+    return true;
   }
 
   #begin(firstKey: Uint8Array): OpenOutput {

@@ -4,7 +4,10 @@ import type { CommandResult } from '../../results/command-result.ts';
 import { formatStateHash } from '../../state/state-hash.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
 
-type LifecycleSpec<Command> = Pick<CommandSpec<Command>, 'number' | 'write' | 'read' | 'problem' | 'apply'>;
+type LifecycleSpec<Command> = Pick<
+  CommandSpec<Command>,
+  'number' | 'write' | 'read' | 'extension' | 'problem' | 'apply'
+>;
 
 /**
  * Builds the spec of a lifecycle command. Such commands are proposed by nodes directly to a shard, and change no links

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Begins a merge of chunks (MERGE), unless another merge is already in progress in the shard.
 import { readTexts, writeTexts } from '../../../lifecycle/fields-codec.ts';
+import { witnessLevel } from '../../../lifecycle/merge-events.ts';
 import type { Merge } from '../../../lifecycle/merge-events.ts';
-import { coveredUntilMs, mergeProblem } from '../../../lifecycle/merge-rules.ts';
+import { combinedRangeOf, coveredUntilMs, mergeProblem } from '../../../lifecycle/merge-rules.ts';
 import { streamLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
@@ -24,8 +25,14 @@ export const merge = lifecycleCommand<Merge>({
     inputs: readTexts(reader),
     chunkSetVersion: reader.varint(),
   }),
-  problem: ({ node, inputs, chunkSetVersion }) =>
+  extension: {
+    isUsed: ({ hasWitnesses }) => hasWitnesses === true,
+    write: () => {},
+    read: (_, command) => ({ ...command, hasWitnesses: true }),
+  },
+  problem: ({ node, inputs, chunkSetVersion, hasWitnesses }) =>
     nodeProblem(node) ??
+    (hasWitnesses && inputs.length > 1 ? 'a merge with witnesses has more than one input' : undefined) ??
     (inputs.length === 0 ? 'inputs is empty' : distinctNamesProblem(inputs)) ??
     countProblem('chunkSetVersion', chunkSetVersion),
   apply,
@@ -34,6 +41,7 @@ export const merge = lifecycleCommand<Merge>({
 function apply(context: ApplyContext, event: Merge): CommandResult {
   const { chunkSetVersion, timeMs, appliedIndex, generations, level, pin, division } = context.state;
   if (pin !== undefined) return verdict('busy');
+  if (event.hasWitnesses && level < witnessLevel) return verdict('early');
   const chunks = readChunkSet(context);
   const problem = mergeProblem(event, { pending: readMerge(context), chunkSetVersion, chunks, division });
   if (problem !== undefined) return verdict(problem);
@@ -42,6 +50,10 @@ function apply(context: ApplyContext, event: Merge): CommandResult {
   const headsAsOfMs =
     division?.pass.headsAsOfMs ??
     (level < streamLevel ? 0 : coveredUntilMs(event, { chunks, generations, timeMs: context.retentionMs }));
-  putMerge(context, { id, term: context.term, startedAtMs: timeMs, headsAsOfMs, node, inputs, result: undefined });
+  const record = { id, term: context.term, startedAtMs: timeMs, headsAsOfMs, node, inputs, result: undefined };
+  putMerge(
+    context,
+    event.hasWitnesses ? { ...record, witnessGeneration: combinedRangeOf(chunks).lastGeneration } : record,
+  );
   return verdict(undefined);
 }

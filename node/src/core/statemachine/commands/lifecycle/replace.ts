@@ -5,7 +5,7 @@ import { runsOf } from '../../../lifecycle/chunk-set.ts';
 import type { Division } from '../../../lifecycle/division.ts';
 import { readPlacement, writePlacement } from '../../../lifecycle/fields-codec.ts';
 import type { Replace } from '../../../lifecycle/merge-events.ts';
-import { mergedChunks, outputsProblem, replaceProblem } from '../../../lifecycle/merge-rules.ts';
+import { mergedChunks, outputsProblem, replaceProblem, witnessesOf } from '../../../lifecycle/merge-rules.ts';
 import { sumOf } from '../../../lifecycle/row-balance.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
@@ -37,13 +37,14 @@ function apply(context: ApplyContext, event: Replace): CommandResult {
   const problem = replaceProblem(event, pending, found);
   if (problem !== undefined) return verdict(problem);
   const { outputs } = defined(pending?.result, 'result of a merge');
+  const witnesses = witnessesOf(defined(pending, 'merge'), readChunkSet(context));
   state.chunkSetVersion += 1;
   const inputs = found.map((input) => defined(input, 'input of a merge'));
   for (const { object } of inputs) {
     removeChunk(context, object.name);
     discardObject(context, object);
   }
-  for (const chunk of mergedChunks(inputs, outputs, state.chunkSetVersion)) putChunk(context, chunk);
+  for (const chunk of mergedChunks(inputs, outputs, state.chunkSetVersion, witnesses)) putChunk(context, chunk);
   removeMerge(context);
   // Called only for its assertions, which check invariant CL-I9 on the new chunk set.
   runsOf(readChunkSet(context));
