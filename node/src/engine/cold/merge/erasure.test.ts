@@ -4,12 +4,10 @@ import { defined } from '@shortlink/common/assert.ts';
 import { fromUtf8, utf8 } from '@shortlink/common/bytes.ts';
 import { expect, it, vi } from 'vitest';
 import { checkpointAgesWithin } from '../../../core/backup/checkpoint-plan.ts';
-import { allRows, openBytes } from '../../../core/chunk/testing/chunks.ts';
 import { chunkFormat } from '../../../core/lifecycle/testing/chunk-format.ts';
 import { encodeSegment, partitionOf } from '../../../core/links/clicks/rows/click-records.ts';
 import type { ChangeStream } from '../../../core/statemachine/commands/streams/change-stream.ts';
 import type { Command } from '../../../core/statemachine/commands/table.ts';
-import { latin1 } from '../../../core/statemachine/rows/point-id.ts';
 import { encodeMessages } from '../../../core/statemachine/rows/stream-batch.ts';
 import { keepAll } from '../../../core/statemachine/rows/stream-retention.ts';
 import { updateLink } from '../../../core/statemachine/testing/commands.ts';
@@ -23,6 +21,7 @@ import { linearizable, ReshardingCluster, timeout } from '../../resharding/testi
 import { create, engineAt, read, readOne, write } from '../../testing/engine-client.ts';
 import { during } from '../../testing/large-messages.ts';
 import { ChunkCluster } from '../testing/chunk-cluster.ts';
+import { contents, mentions } from '../testing/stored-text.ts';
 import { findExpiredEvents } from './find-expired-events.ts';
 
 const minuteMs = 60_000;
@@ -60,20 +59,6 @@ async function textsOf(chunks: ChunkCluster, name: string): Promise<readonly str
   });
   return result.kind === 'streamRead' ? pageOf(result, 0).messages.map(({ value }) => fromUtf8(value)) : [];
 }
-
-/** Returns the decoded contents of every object in the bucket, by name. */
-async function contents(chunks: ChunkCluster): Promise<ReadonlyMap<string, string>> {
-  const found = new Map<string, string>();
-  for (const name of chunks.objects('')) {
-    const bytes = defined(chunks.bucket.get(name), name);
-    const rows = name.endsWith('.chunk') ? await allRows(await openBytes(bytes)) : [{ key: bytes, value: bytes }];
-    found.set(name, rows.map(({ key, value }) => latin1(key) + latin1(value)).join('\n'));
-  }
-  return found;
-}
-
-const mentions = (objects: ReadonlyMap<string, string>, text: string): string[] =>
-  [...objects].filter(([, content]) => content.includes(text)).map(([name]) => name);
 
 /**
  * Options that seal generations by age as well as by size. They also prevent nodes from being marked DOWN when the

@@ -32,6 +32,11 @@ export async function start(options: Partial<ChunkClusterOptions> = {}) {
     backups: { bucket: backups, policy: backupPolicy },
     ...options,
   });
+  return servicesOf(cluster, backups);
+}
+
+/** Binds the services to the first node. Call it again after that node has restarted. */
+export function servicesOf(cluster: ReshardingCluster, backups = new MemoryBucket()) {
   const { chunks } = cluster;
   const services = servicesOver(cluster.dependencies, undefined, 90 * dayMs);
   const run = async <T>(work: Promise<T>): Promise<T> => chunks.atRest(work);
