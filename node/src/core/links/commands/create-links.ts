@@ -223,7 +223,7 @@ function apply(context: ApplyContext, command: CreateLinks): CommandResult {
     }
     const revision = nextRevision(context);
     const indexRow = encodeIndexRow(code);
-    rows.put(namespaces.link, code, encodeNewLink(link, revision, timeMs));
+    rows.put(namespaces.link, code, encodeNewLink(link, revision, timeMs, context.runMark));
     const position = { createdAtMs: timeMs, createRevision: revision, code };
     rows.put(namespaces.linkByCreator, creatorEntryKey(context.state, link.creatorId, position), indexRow);
     if (link.expiresAtMs !== undefined)

@@ -3,6 +3,7 @@
 // are compared before and after it is applied, and each row that differs yields one event in the same write batch. A
 // rejected command or a retry changes no row and therefore yields none. A new command needs no code here, unless it
 // has its own event type. Read `change-event.ts` next, and `statemachine/rows/event-run.ts` for the events of new links.
+import { defined } from '@shortlink/common/assert.ts';
 import { equalBytes, fromUtf8, toHex } from '@shortlink/common/bytes.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import { findRow, NewRows } from '../../statemachine/commands/base/apply-context.ts';
@@ -19,7 +20,7 @@ import type { CommandResult } from '../../statemachine/results/command-result.ts
 import { namespaces } from '../../statemachine/rows/keys.ts';
 import type { PointRow } from '../../statemachine/rows/keys.ts';
 import { codeOfRow } from '../codes/code-list.ts';
-import { decodeLinkLife, runMarkOf } from '../rows/link-row.ts';
+import { decodeLinkLife } from '../rows/link-row.ts';
 import { changeEvent, removedLink, runMember } from './change-event.ts';
 import { originKey, originOf } from './link-origin.ts';
 import { RunWriter } from './run-writer.ts';
@@ -115,16 +116,21 @@ export function recordingEvents(last: Command | undefined, apply: ApplyCommand):
   };
 }
 
-/** New links are recognized by their revisions, so no row is read before the command, and none is decoded. */
+/** A command that creates links advances the revision, so no row is read before it, and none is decoded. */
 function applyCreates(context: ApplyContext, command: Command, apply: ApplyCommand, runs: RunWriter): CommandResult {
   const before = context.state.revision;
-  const result = apply(context, command);
-  for (const { code, item } of linksOf(command)) {
-    const row = storedRow(context, code, undefined);
-    // A batch can name a code twice.
-    if (row === undefined || runMarkOf(row) !== undefined) continue;
-    const { revision } = decodeLinkLife(row);
-    if (revision > before) runs.add(context, runMember(command, item, code, revision), row);
+  const result = apply(command.type === 'createLinks' ? { ...context, runMark: runs.mark(context) } : context, command);
+  const { revision } = context.state;
+  if (revision === before) return result;
+  if (result.kind === 'linksCreated') {
+    const skipped = new Set(result.created.notCreated.map(({ row }) => row));
+    let next = result.created.firstRevision;
+    for (const { code, item } of linksOf(command))
+      if (!skipped.has(item)) runs.addMarked(context, runMember(command, item, code, next++));
+  } else {
+    const { code, item } = defined(linksOf(command)[0], 'link of a create');
+    const row = defined(storedRow(context, code, undefined), 'row of a new link');
+    runs.add(context, runMember(command, item, code, revision), row);
   }
   return result;
 }

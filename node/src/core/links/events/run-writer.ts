@@ -13,19 +13,27 @@ import { encodeRunMark } from './link-origin.ts';
 export class RunWriter {
   readonly #keepMs: number;
   #members: RunMember[] = [];
-  #mark: Uint8Array | undefined;
 
   constructor(keepMs: number) {
     this.#keepMs = keepMs;
   }
 
+  /** Returns the mark with which a link's row refers to its run. */
+  mark({ state }: ApplyContext): Uint8Array {
+    return encodeRunMark({ keepMs: this.#keepMs, offsetMs: state.correction?.offsetMs });
+  }
+
   /** Adds a link to the run, and marks `row`, which the current command has just written. */
   add(context: ApplyContext, member: RunMember, row: Uint8Array): void {
+    this.addMarked(context, member);
+    putRow(context, namespaces.link, member.code, withRunMark(row, this.mark(context)));
+  }
+
+  /** Adds a link whose row has the mark already. */
+  addMarked(context: ApplyContext, member: RunMember): void {
     const first = this.#members[0];
     if (first !== undefined && spanOf(first.revision) !== spanOf(member.revision)) this.flush(context);
-    this.#mark ??= encodeRunMark({ keepMs: this.#keepMs, offsetMs: context.state.correction?.offsetMs });
     this.#members.push(member);
-    putRow(context, namespaces.link, member.code, withRunMark(row, this.#mark));
   }
 
   flush(context: ApplyContext): void {
@@ -39,6 +47,5 @@ export class RunWriter {
     rows.put(namespaces.record, key, encodeRecordRow(record));
     rows.count();
     this.#members = [];
-    this.#mark = undefined;
   }
 }

@@ -58,13 +58,20 @@ export function encodeLiveLink(link: Link): Uint8Array {
   return writer.finish();
 }
 
-/** Like `encodeLiveLink`, for a new link whose strings are already encoded. */
-export function encodeNewLink(link: NewLinkRow, revision: Revision, createdAtMs: number): Uint8Array {
+/** Like `encodeLiveLink` and `withRunMark`, for a new link whose strings are already encoded. */
+export function encodeNewLink(
+  link: NewLinkRow,
+  revision: Revision,
+  createdAtMs: number,
+  mark?: Uint8Array,
+): Uint8Array {
   const flags =
     (link.expiresAtMs === undefined ? 0 : hasExpiry) |
     (link.disabled ? disabled : 0) |
+    (mark === undefined ? 0 : hasRunMark) |
     (link.hasAttributes ? hasAttributes : 0);
   const writer = new ByteWriter().uint8(formatVersion).uint8(flags);
+  if (mark !== undefined) writer.bytes(mark);
   return writer.varint(revision).varint(0).varint(createdAtMs).varint(0).raw(link.tail).finish();
 }
 
