@@ -11,6 +11,9 @@ interface PieceDecoder {
   decode(bytes?: Uint8Array, options?: { readonly stream: boolean }): string;
 }
 
+/** Creating a decoder takes longer than decoding a small request body. */
+const strictUtf8: PieceDecoder = new TextDecoder('utf-8', { fatal: true });
+
 /** Like `decodeText`, for bytes that arrive in pieces. The first piece must contain any byte order mark. */
 export async function* decodePieces(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let decoder: PieceDecoder | undefined;
@@ -27,8 +30,9 @@ export async function* decodePieces(pieces: AsyncIterable<Uint8Array>): AsyncGen
  * text without a byte order mark.
  */
 export function decodeTextStrictly(bytes: Uint8Array, encoding = 'utf-8'): string | undefined {
+  const name = getBOMEncoding(bytes) ?? encoding;
   try {
-    return new TextDecoder(getBOMEncoding(bytes) ?? encoding, { fatal: true }).decode(bytes);
+    return (name === 'utf-8' ? strictUtf8 : new TextDecoder(name, { fatal: true })).decode(bytes);
   } catch (error) {
     if (error instanceof TypeError) return undefined;
     throw error;

@@ -38,7 +38,7 @@ interface Sources {
 
 interface TokenIndex {
   readonly entries: readonly TokenEntry[];
-  readonly byHash: ReadonlyMap<string, TokenEntry>;
+  readonly byHash: ReadonlyMap<string, Principal>;
   readonly byId: ReadonlyMap<string, readonly TokenEntry[]>;
 }
 
@@ -145,8 +145,8 @@ export class PrincipalResolver {
     if (bearer === undefined)
       return credentials.session === undefined ? undefined : this.#ofSession(credentials.session);
     // Only hashes are compared, so timing reveals nothing about a token.
-    const entry = this.#tokenIndex().byHash.get(bearer.hash);
-    if (entry !== undefined) return principalOfEntry(entry);
+    const ofToken = this.#tokenIndex().byHash.get(bearer.hash);
+    if (ofToken !== undefined) return ofToken;
     if (bearer.apiKeyId === undefined) return this.#ofSignedToken(bearer);
     const isValid = this.#sources.stored()?.apiKeys.hasToken(bearer.apiKeyId, bearer.hash) === true;
     return isValid ? this.#ofApiKey(bearer.apiKeyId) : undefined;
@@ -256,7 +256,7 @@ export class PrincipalResolver {
   #tokenIndex(): TokenIndex {
     const entries = this.#sources.tokens();
     if (this.#index?.entries !== entries) {
-      const byHash = new Map(entries.map((entry) => [entry.hash.toString('hex'), entry]));
+      const byHash = new Map(entries.map((entry) => [entry.hash.toString('hex'), principalOfEntry(entry)]));
       this.#index = { entries, byHash, byId: Map.groupBy(entries, ({ id }) => id) };
     }
     return this.#index;

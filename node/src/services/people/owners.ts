@@ -70,7 +70,7 @@ export function bareIdIn(text: string): string | undefined {
 
 /** Returns the form that a text resembles without having it, as `Team:Sales` and `Ann <ann@example.com>` do. */
 export function misspeltKind(text: string): 'team' | 'user' | 'address' | undefined {
-  if (parseOwner(text).kind !== 'literal') return undefined;
+  if (!/[:@]/.test(text) || parseOwner(text).kind !== 'literal') return undefined;
   const prefix = /^\s*(team|user|person|mailto)\s*:/i.exec(text)?.[1]?.toLowerCase();
   if (prefix === 'team' || prefix === 'user') return prefix;
   const pasted = text
