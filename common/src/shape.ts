@@ -27,7 +27,23 @@ export function isOptional<T>(isValue: Shape<T>): Shape<T | undefined> {
   return (value): value is T | undefined => value === undefined || isValue(value);
 }
 
-/** Checks an object's fields. `fields` must cover every field of T, so the compiler catches omissions. */
+/** The type that a shape checks. */
+export type Checked<S> = S extends Shape<infer T> ? T : never;
+
+type Fields = Readonly<Record<string, Shape<unknown>>>;
+type OptionalName<F, Name extends keyof F> = undefined extends Checked<F[Name]> ? Name : never;
+
+/** The type of an object with these fields. Its properties keep their doc comments. */
+export type ObjectOf<F extends Fields> = {
+  readonly [Name in keyof F as Exclude<Name, OptionalName<F, Name>>]: Checked<F[Name]>;
+} & { readonly [Name in keyof F as OptionalName<F, Name>]?: Checked<F[Name]> };
+
+/** Checks an object's fields, and defines its type: `interface Team extends Checked<typeof isTeam> {}`. */
+export function isObjectOf<F extends Fields>(fields: F): Shape<ObjectOf<F>> {
+  return hasFields<object>(fields) as Shape<ObjectOf<F>>;
+}
+
+/** Like `isObjectOf`, for a type that is declared elsewhere. The compiler checks that `fields` covers all of T. */
 export function hasFields<T extends object>(fields: { readonly [K in keyof T]-?: Shape<T[K]> }): Shape<T> {
   const shapes: readonly (readonly [string, Shape<unknown>])[] = Object.entries(fields);
   return (value): value is T =>

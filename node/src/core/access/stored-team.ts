@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The stored form of a team.
-import { hasFields, isListOf, isText } from '@shortlink/common/shape.ts';
+import { isListOf, isObjectOf, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 
-export interface Team {
-  readonly name: string;
+export interface Team extends Checked<typeof isTeam> {}
+export const isTeam = isObjectOf({
+  name: isText,
   /** Users in any of these provider groups are members. */
-  readonly groups: readonly string[];
+  groups: isListOf(isText),
   /** The creator IDs of further members: `user:ID`, or that of an API key. */
-  readonly members: readonly string[];
-}
-
-export const isTeam = hasFields<Team>({ name: isText, groups: isListOf(isText), members: isListOf(isText) });
+  members: isListOf(isText),
+});

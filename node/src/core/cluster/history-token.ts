@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the counter with which a cluster recognizes its own documents in the object store (docs/spec/histories.md).
-import { hasFields, isCount, isText } from '@shortlink/common/shape.ts';
-import type { Shape } from '@shortlink/common/shape.ts';
+import { isCount, isObjectOf, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 
-export interface HistoryToken {
-  readonly sequence: number;
+export interface HistoryToken extends Checked<typeof isHistoryToken> {}
+export const isHistoryToken = isObjectOf({
+  sequence: isCount,
   /** Distinguishes two copies of a cluster that issue the same sequence number concurrently. */
-  readonly nonce: string;
-}
+  nonce: isText,
+});
 
 /** Replaces the token, provided that its sequence number is still `from`. The result has the current token. */
 export interface AdvanceHistory {
@@ -17,8 +18,6 @@ export interface AdvanceHistory {
 }
 
 export const noHistoryToken: HistoryToken = { sequence: 0, nonce: '' };
-
-export const isHistoryToken: Shape<HistoryToken> = hasFields<HistoryToken>({ sequence: isCount, nonce: isText });
 
 export function advancedToken(current: HistoryToken, { from, to }: AdvanceHistory): HistoryToken {
   return current.sequence === from && to.sequence > from ? to : current;

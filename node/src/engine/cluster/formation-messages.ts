@@ -1,8 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the requests between nodes that have no peer stream: before they share a cluster, or after their addresses
 // have changed.
-import type { ClusterId, NodeId } from '@shortlink/common/ids.ts';
-import { hasFields, isCount, isListOf, isOneOf, isOptional, isText, isVariant } from '@shortlink/common/shape.ts';
+import type { ClusterId } from '@shortlink/common/ids.ts';
+import {
+  hasFields,
+  isCount,
+  isListOf,
+  isObjectOf,
+  isOneOf,
+  isOptional,
+  isText,
+  isVariant,
+} from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import type { ClusterMap, NodeDescription } from '../../core/cluster/cluster-map.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
 import { isClusterMap, isFormationRecord, isNodeDescription } from '../../core/cluster/map-shapes.ts';
@@ -11,11 +21,8 @@ import type { JoinProblem } from '../../ports/admin.ts';
 import type { Peers } from '../../ports/peers.ts';
 
 /** The address at which other nodes can reach a cluster member. */
-export interface MemberAddress {
-  readonly clusterId: ClusterId;
-  readonly nodeId: NodeId;
-  readonly address: string;
-}
+export interface MemberAddress extends Checked<typeof isMemberAddress> {}
+const isMemberAddress = isObjectOf({ clusterId: isText, nodeId: isText, address: isText });
 
 /** These requests are rare, so they are encoded as readable JSON. Receivers ignore unknown fields. */
 export type FormationRequest =
@@ -67,8 +74,6 @@ export type FormationResponse =
     }
   | { readonly kind: 'joined'; readonly clusterId: ClusterId; readonly map: ClusterMap }
   | { readonly kind: 'refused'; readonly message: string; readonly reason?: JoinProblem['reason'] | undefined };
-
-const isMemberAddress = hasFields<MemberAddress>({ clusterId: isText, nodeId: isText, address: isText });
 
 type FieldsOf<T extends { readonly kind: string }, K extends T['kind']> = Omit<
   Extract<T, { readonly kind: K }>,

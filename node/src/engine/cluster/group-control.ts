@@ -5,17 +5,18 @@ import {
   isCount,
   isFlag,
   isListOf,
+  isObjectOf,
   isOneOf,
   isOptional,
   isVariant,
   isWithin,
 } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import type { GroupObservation } from '../../core/cluster/group-view.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
 import { equivalentConfStates } from '../../core/raft/confchange/restore.ts';
 import { confChangeV2 } from '../../core/raft/model/conf-change.ts';
 import type { ConfChangeSingle } from '../../core/raft/model/conf-change.ts';
-import type { ConfState } from '../../core/raft/model/types.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { isCutRequest } from '../balance/probe-messages.ts';
 import type { ProbeCommand } from '../balance/probe-messages.ts';
@@ -27,18 +28,25 @@ import { errorPayload } from '../wire/respond.ts';
 import type { Respond } from '../wire/respond.ts';
 import type { RingWatch } from './ring-watch.ts';
 
-interface ObserveCommand {
+interface ObserveCommand extends Checked<typeof isObserveCommand> {}
+const isObserveCommand = isObjectOf({
   /** Requests a report that includes everything committed before the command arrived. */
-  readonly needsQuorum?: boolean | undefined;
-}
+  needsQuorum: isOptional(isFlag),
+});
 
 const quorumTimeoutMs = 2_000;
 
-interface ConfChangeCommand {
-  readonly changes: readonly ConfChangeSingle[];
+interface ConfChangeCommand extends Checked<typeof isConfChangeCommand> {}
+const isConfChangeCommand = isObjectOf({
+  changes: isListOf(
+    hasFields<ConfChangeSingle>({
+      type: isOneOf('addNode', 'removeNode', 'updateNode', 'addLearnerNode'),
+      nodeId: isCount,
+    }),
+  ),
   /** The configuration for which the changes were planned. */
-  readonly observed: ConfState;
-}
+  observed: isConfState,
+});
 
 /** The control commands that the meta group leader sends to the leaders of other groups. */
 export type GroupCommand =
@@ -122,17 +130,9 @@ export class GroupControl {
 }
 
 const isGroupCommand = isVariant<'type', GroupCommand>('type', {
-  observe: hasFields<ObserveCommand>({ needsQuorum: isOptional(isFlag) }),
+  observe: isObserveCommand,
   ring: hasFields<object>({}),
-  confChange: hasFields<ConfChangeCommand>({
-    observed: isConfState,
-    changes: isListOf(
-      hasFields<ConfChangeSingle>({
-        type: isOneOf('addNode', 'removeNode', 'updateNode', 'addLearnerNode'),
-        nodeId: isCount,
-      }),
-    ),
-  }),
+  confChange: isConfChangeCommand,
   throttle: hasFields<{ readonly intervalMs: number }>({ intervalMs: isWithin(0, 1000) }),
   load: hasFields<object>({}),
   cut: isCutRequest,

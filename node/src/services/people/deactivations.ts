@@ -3,7 +3,8 @@
 // are checked against these records, so a deactivation is one write, and holds whether or not the user exists yet.
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { bareIssuer } from '@shortlink/common/people/user-ids.ts';
-import { hasFields, isCount, isFlag, isOptional } from '@shortlink/common/shape.ts';
+import { isCount, isFlag, isObjectOf, isOptional } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { allRecords } from '../records/all-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
@@ -18,13 +19,12 @@ export interface Account {
   readonly issuer?: string | undefined;
 }
 
-export interface Deactivation {
-  readonly atMs: number;
+export interface Deactivation extends Checked<typeof isDeactivation> {}
+const isDeactivation = isObjectOf({
+  atMs: isCount,
   /** Set until the audit events have been recorded, so that the retry of a failed request records them. */
-  readonly isUnaudited?: boolean | undefined;
-}
-
-const isDeactivation = hasFields<Deactivation>({ atMs: isCount, isUnaudited: isOptional(isFlag) });
+  isUnaudited: isOptional(isFlag),
+});
 
 const idBytes = 12;
 

@@ -3,7 +3,8 @@
 // groups of a sign-in. A person who leaves one is suspended, so that their next sign-in reads their groups again.
 // Some providers only send whole lists of members, so a group remembers its last list.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { hasFields, isCount, isListOf, isObjectOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { allRecords } from '../records/all-records.ts';
 import { jsonRecords } from '../records/json-records.ts';
@@ -20,10 +21,8 @@ import { suspendUser } from './user-lifecycle.ts';
 import { isInGroup } from './user-policy.ts';
 import type { User } from './users.ts';
 
-export interface GroupAttributes {
-  readonly displayName: string;
-  readonly externalId?: string | undefined;
-}
+export interface GroupAttributes extends Checked<typeof isGroupAttributes> {}
+const isGroupAttributes = isObjectOf({ displayName: isText, externalId: isOptional(isText) });
 
 /** Adds, removes or replaces members, which are the IDs of SCIM accounts. */
 export interface MemberChange {
@@ -44,7 +43,7 @@ interface Stores extends PeopleStores {
 export type ScimGroup = Group & { readonly id: string };
 
 const isGroup = hasFields<Group>({
-  attributes: hasFields<GroupAttributes>({ displayName: isText, externalId: isOptional(isText) }),
+  attributes: isGroupAttributes,
   createdAtMs: isCount,
   modifiedAtMs: isCount,
   members: isOptional(isListOf(isText)),

@@ -2,7 +2,8 @@
 // Stores browser sessions. A session has no permissions of its own. It refers to its parent, which is the API key,
 // static token or user that signed in, and is valid only as long as that parent is valid.
 import { hourMs } from '@shortlink/common/durations.ts';
-import { hasFields, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
+import { isCount, isObjectOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import { largeJumpMs } from '../../core/cluster/retention-hold.ts';
 import type { EventService } from '../admin/audit-log/events.ts';
 import { allRecords } from '../records/all-records.ts';
@@ -17,17 +18,18 @@ const userAgentMaxLength = 320;
 /** A further sign-in deletes the parent's oldest session. */
 export const maxSessionsPerParent = 50;
 
-interface SessionRecord {
-  readonly hash: string;
-  readonly parentId: string;
+interface SessionRecord extends Checked<typeof isSessionRecord> {}
+const isSessionRecord = isObjectOf({
+  hash: isText,
+  parentId: isText,
   /**
    * Binds the session to the parent's secret. The proof is salted with the session token, so that a backup reveals
    * nothing about that secret.
    */
-  readonly parentProof: string;
-  readonly createdAtMs?: number | undefined;
-  readonly userAgent?: string | undefined;
-}
+  parentProof: isText,
+  createdAtMs: isOptional(isCount),
+  userAgent: isOptional(isText),
+});
 
 /** The `auth.*` options of these names. */
 type Lifetimes = Readonly<Record<'sessionHours' | 'invitedSessionDays', number>>;
@@ -55,14 +57,6 @@ export interface Session {
   /** Whether the token with this SHA-256 hash, in hexadecimal, is the token that was used to sign in. */
   readonly isParent: (tokenHash: string) => boolean;
 }
-
-const isSessionRecord = hasFields<SessionRecord>({
-  hash: isText,
-  parentId: isText,
-  parentProof: isText,
-  createdAtMs: isOptional(isCount),
-  userAgent: isOptional(isText),
-});
 
 export class Sessions {
   readonly lifetimes: Lifetimes;

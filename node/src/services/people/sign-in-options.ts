@@ -2,7 +2,8 @@
 // Stores which ways to sign in each node allows. A stored suspension holds on every node and outlasts the options, so one
 // node with other options, by mistake or during a rolling restart, must not cause it.
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { hasFields, isFlag, isText } from '@shortlink/common/shape.ts';
+import { isFlag, isObjectOf, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { jsonRecords } from '../records/json-records.ts';
 import { newRecordStore } from '../records/records.ts';
@@ -12,12 +13,8 @@ import type { ServiceDependencies } from '../shared/dependencies.ts';
 import { currentMap } from '../shared/find-shard.ts';
 import { hasPeopleLevel } from './people-level.ts';
 
-interface Ways {
-  readonly issuer: string;
-  readonly invitations: boolean;
-}
-
-const isWays = hasFields<Ways>({ issuer: isText, invitations: isFlag });
+interface Ways extends Checked<typeof isWays> {}
+const isWays = isObjectOf({ issuer: isText, invitations: isFlag });
 
 /** All methods throw ServiceError. */
 export class SignInOptions {

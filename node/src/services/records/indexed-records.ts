@@ -8,7 +8,8 @@
 // outdated map wrote without entries during the first.
 import { toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { isCount, isListOf, isObjectOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import { shortened } from '../../ports/deadline.ts';
 import type { CallOptions } from '../../ports/shards.ts';
 import { linearizable } from '../shared/dependencies.ts';
@@ -22,19 +23,13 @@ import type { RecordStore, RecordType, StoredRecord, Updated, UpdateOptions } fr
 
 type Entry = StoredRecord<readonly string[]>;
 
-interface Progress {
+interface Progress extends Checked<typeof isProgress> {}
+const isProgress = isObjectOf({
   /** The cluster's rebuild count. Any other count restarts the first pass. */
-  readonly rebuilds: number;
-  readonly startedAtMs: number;
-  readonly completedPasses: number;
-  /** The last indexed ID of the current pass. */
-  readonly after?: string | undefined;
-}
-
-const isProgress = hasFields<Progress>({
   rebuilds: isCount,
   startedAtMs: isCount,
   completedPasses: isCount,
+  /** The last indexed ID of the current pass. */
   after: isOptional(isText),
 });
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stores how far `AliasScan` has recorded the aliases and external IDs of existing links.
-import { hasFields, isCount, isFlag, isOptional, isText } from '@shortlink/common/shape.ts';
+import { isCount, isFlag, isObjectOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { linearizable } from '../shared/dependencies.ts';
 import type { ServiceDependencies } from '../shared/dependencies.ts';
@@ -8,26 +9,19 @@ import { currentMap } from '../shared/find-shard.ts';
 import { jsonRecords } from './json-records.ts';
 import { newRecordStore } from './records.ts';
 
-export interface Progress {
+export interface Progress extends Checked<typeof isProgress> {}
+const isProgress = isObjectOf({
   /** The cluster's restore count. Any other count restarts the scan. */
-  readonly rebuilds: number;
+  rebuilds: isCount,
   /** The last code that was scanned. Undefined once the scan has reached the end. */
-  readonly after?: string | undefined;
+  after: isOptional(isText),
   /** In a cluster that was formed without alias records, set until the links of the first `settleMs` are scanned again. */
-  readonly startedAtMs?: number | undefined;
+  startedAtMs: isOptional(isCount),
   /** Whether the scan has reached the end once. */
-  readonly isComplete: boolean;
-}
+  isComplete: isFlag,
+});
 
-export const progressRecords = jsonRecords(
-  'aliasScan',
-  hasFields<Progress>({
-    rebuilds: isCount,
-    after: isOptional(isText),
-    startedAtMs: isOptional(isCount),
-    isComplete: isFlag,
-  }),
-);
+export const progressRecords = jsonRecords('aliasScan', isProgress);
 export const progressId = 'scan';
 
 /** For each client of the shards, the restore count whose scan is complete. It then need not be read again. */

@@ -4,48 +4,40 @@
 import { topicLimits } from '@shortlink/common/data/topic-limits.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { hasFields, isListOf, isCount, isOptional, isText } from '@shortlink/common/shape.ts';
+import { isCount, isListOf, isObjectOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import { jsonRecords } from '../../records/json-records.ts';
 import { newRecordStore, unlessChanged } from '../../records/records.ts';
 import type { RecordStore, StoredRecord } from '../../records/records.ts';
 import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 
-export interface TopicRecord {
-  readonly partitions: number;
-  readonly contentType: string;
-  readonly groups: readonly string[];
-}
+export interface TopicRecord extends Checked<typeof isTopic> {}
+const isTopic = isObjectOf({ partitions: isCount, contentType: isText, groups: isListOf(isText) });
 
-export interface Member {
-  readonly id: string;
-  readonly leaseEndMs: number;
-}
+export interface Member extends Checked<typeof isMember> {}
+const isMember = isObjectOf({ id: isText, leaseEndMs: isCount });
 
 /** Members are in the order in which they joined. */
-export interface GroupRecord {
-  readonly members: readonly Member[];
-}
+export interface GroupRecord extends Checked<typeof isGroup> {}
+const isGroup = isObjectOf({ members: isListOf(isMember) });
 
-export interface OffsetRecord {
+export interface OffsetRecord extends Checked<typeof isOffset> {}
+const isOffset = isObjectOf({
   /** The number of the next message to deliver. */
-  readonly offset: number;
-  readonly holder?: string | undefined;
+  offset: isCount,
+  holder: isOptional(isText),
   /**
    * The partition's epoch. The write that claims the partition omits this field, because the new epoch is the revision
    * that this write gives the record (see `epochOf`).
    */
-  readonly epoch?: Revision | undefined;
-}
+  epoch: isOptional(isCount),
+});
 
 export interface TopicStores {
   readonly topics: RecordStore<TopicRecord>;
   readonly groups: RecordStore<GroupRecord>;
   readonly offsets: RecordStore<OffsetRecord>;
 }
-
-const isTopic = hasFields<TopicRecord>({ partitions: isCount, contentType: isText, groups: isListOf(isText) });
-const isGroup = hasFields<GroupRecord>({ members: isListOf(hasFields<Member>({ id: isText, leaseEndMs: isCount })) });
-const isOffset = hasFields<OffsetRecord>({ offset: isCount, holder: isOptional(isText), epoch: isOptional(isCount) });
 
 export function newTopicStores(dependencies: ServiceDependencies): TopicStores {
   return {

@@ -3,7 +3,8 @@
 // or `*`, followed by a NUL and a key, so the records of one team are in one shard.
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
-import { hasFields, isCount, isFlag, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { hasFields, isCount, isFlag, isObjectOf, isOneOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import { jsonRecords } from '../../records/json-records.ts';
 import { newRecordStore } from '../../records/records.ts';
 import type { RecordStore, StoredRecord } from '../../records/records.ts';
@@ -13,16 +14,17 @@ type UtmValues = Readonly<Partial<Record<'source' | 'medium' | 'campaign' | 'ter
 type UtmPreset = UtmValues & { readonly name: string };
 type StoredPreset = UtmPreset & { readonly team: string | undefined; readonly revision: Revision };
 
-interface QrDesign {
-  readonly color: string;
-  readonly background: string;
-  readonly transparent: boolean;
-  readonly pixels: number;
-  readonly millimeters: number;
-  readonly correction: 'L' | 'M' | 'Q' | 'H';
-  readonly logo: string;
-  readonly domainLogo?: boolean | undefined;
-}
+interface QrDesign extends Checked<typeof isDesign> {}
+const isDesign = isObjectOf({
+  color: isText,
+  background: isText,
+  transparent: isFlag,
+  pixels: isCount,
+  millimeters: isCount,
+  correction: isOneOf('L', 'M', 'Q', 'H'),
+  logo: isText,
+  domainLogo: isOptional(isFlag),
+});
 
 const isValue = isOptional(isText);
 const isPreset = hasFields<UtmPreset>({
@@ -32,16 +34,6 @@ const isPreset = hasFields<UtmPreset>({
   campaign: isValue,
   term: isValue,
   content: isValue,
-});
-const isDesign = hasFields<QrDesign>({
-  color: isText,
-  background: isText,
-  transparent: isFlag,
-  pixels: isCount,
-  millimeters: isCount,
-  correction: isOneOf('L', 'M', 'Q', 'H'),
-  logo: isText,
-  domainLogo: isOptional(isFlag),
 });
 
 const maxPresets = 100;

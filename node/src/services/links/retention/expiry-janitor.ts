@@ -8,7 +8,8 @@ import { compareBytes, emptyBytes, keyAfter, utf8 } from '@shortlink/common/byte
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { minimumLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { hasFields, isOptional, isText } from '@shortlink/common/shape.ts';
+import { isObjectOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { isRetentionHeld } from '../../../core/cluster/retention-hold.ts';
 import type { ReadOp } from '../../../core/statemachine/reads/base/reads.ts';
@@ -19,8 +20,8 @@ import { newRecordStore } from '../../records/records.ts';
 import type { RecordStore } from '../../records/records.ts';
 import type { QueryOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
-import type { JobTools } from '../../shared/leader-jobs.ts';
 import { JobScheduler, ledShards } from '../../shared/leader-jobs.ts';
+import type { JobTools } from '../../shared/leader-jobs.ts';
 import { failureOf } from '../../shared/result-errors.ts';
 import type { LinkRetention } from '../fields/link-retention.ts';
 import { ColdExpiry } from './cold-expiry.ts';
@@ -30,12 +31,13 @@ interface JanitorTools extends ServiceDependencies, JobTools {
   readonly retention: LinkRetention;
 }
 
-interface ScanProgress {
+interface ScanProgress extends Checked<typeof isScanProgress> {}
+const isScanProgress = isObjectOf({
   /** The last code that was scanned. Undefined once the scan is complete. */
-  readonly after?: string | undefined;
-}
+  after: isOptional(isText),
+});
 
-const scanRecords = jsonRecords('expiredLinkScan', hasFields<ScanProgress>({ after: isOptional(isText) }));
+const scanRecords = jsonRecords('expiredLinkScan', isScanProgress);
 const scanId = 'scan';
 const pagesPerSave = 20;
 /** The leader attaches a link and its history to each command, if they are in a chunk. */

@@ -2,7 +2,8 @@
 // Defines the records behind the Needs attention list (docs/spec/attention.md). None holds a URL.
 import { attentionDays, attentionKinds } from '@shortlink/common/analytics/attention.ts';
 import type { AttentionKind } from '@shortlink/common/analytics/attention.ts';
-import { hasFields, isCount, isListOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import { isCount, isListOf, isObjectOf, isOptional, isText } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../../../ports/shards.ts';
 import { jsonRecords } from '../../../records/json-records.ts';
 import { changeRecords, getRecords } from '../../../records/record-batches.ts';
@@ -22,34 +23,33 @@ export function codeOfEntryId(id: string): string {
 /** The value of a `deadDestination` flag: the `ruleIdOf` each dead URL. A `turnedAway` flag is empty. */
 export const deadUrlIds: RecordType<readonly number[]> = jsonRecords('linkFlag', isListOf(isCount));
 
-export interface Outage {
+export interface Outage extends Checked<typeof isOutage> {}
+const isOutage = isObjectOf({
   /** The `ruleIdOf` the URL. */
-  readonly urlId: number;
+  urlId: isCount,
   /** When the first of the consecutive checks found it unreachable. */
-  readonly sinceMs: number;
-}
+  sinceMs: isCount,
+});
 
 /** The ID of the flag that has the destinations of a link that its last check could not reach. */
 export function outagesId(code: string): string {
   return `${code}\0unreachable`;
 }
 
-export const outageRecords: RecordType<readonly Outage[]> = jsonRecords(
-  'linkFlag',
-  isListOf(hasFields<Outage>({ urlId: isCount, sinceMs: isCount })),
-);
+export const outageRecords: RecordType<readonly Outage[]> = jsonRecords('linkFlag', isListOf(isOutage));
 
-export interface UnknownCode {
-  readonly path: string;
-  readonly requests: number;
+export interface UnknownCode extends Checked<typeof isUnknownCode> {}
+const isUnknownCode = isObjectOf({
+  path: isText,
+  requests: isCount,
   /** Those of the requests that did not come from a browser. If it is absent, all count as a browser's. */
-  readonly scripted?: number | undefined;
-}
+  scripted: isOptional(isCount),
+});
 
 /** The most requested unknown codes of one domain on one day. */
 export const unknownCodeRecords: RecordType<readonly UnknownCode[]> = jsonRecords(
   'unknownCodes',
-  isListOf(hasFields<UnknownCode>({ path: isText, requests: isCount, scripted: isOptional(isCount) })),
+  isListOf(isUnknownCode),
 );
 
 export function unknownCodesId(domain: string, day: number): string {
