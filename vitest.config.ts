@@ -61,7 +61,7 @@ const chaiConfig = { truncateThreshold: 600 };
 const setupFiles = ['e2e/harness/cleanup-on-sigterm.ts'];
 const alerts = 'e2e/monitoring/{rules,health-tiles}.e2e.ts';
 const withProcesses = {
-  include: ['{e2e,compat}/**/*.e2e.ts'],
+  include: ['{e2e,compat,histories}/**/*.e2e.ts'],
   exclude: ['**/node_modules/**', alerts],
   tags: [...tags, smoke, prerequisite],
   setupFiles,
@@ -81,7 +81,7 @@ const onKubernetes = {
 /** Tests that replace modules with `vi.mock`, or read their global state, need a module registry of their own. */
 const isolated = '{client,console,node}/**/*.isolated.test.ts';
 /** The tests of tools, benchmarks and harnesses, including the simulator and the fake Kubernetes. */
-const tooling = ['{e2e,bench,compat,fuzz,tools,node/sim,operator/testing}/**/*.test.ts'];
+const tooling = ['{e2e,bench,compat,fuzz,histories,tools,node/sim,operator/testing}/**/*.test.ts'];
 
 // `unit` and `operator` contain the tests that start no nodes. `charts` renders the charts with Helm and tests their
 // alerts. `object-store` starts real S3 servers, and `processes` starts real nodes; by default both run one file at a time,

@@ -10,7 +10,7 @@ import { metric } from '../e2e/harness/metric.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import type { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { eventually } from '../e2e/harness/wait.ts';
-import { releasedBuild } from './testing/histories/drivers/real-node.ts';
+import { releasedBuild } from './testing/released-build.ts';
 import { adminToken } from './tools/admin-token.ts';
 import { backupEnv, backupName, backupSource, restore } from './tools/backup.ts';
 import { raiseLevel } from './tools/levels.ts';

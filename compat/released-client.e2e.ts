@@ -8,8 +8,8 @@ import { connect } from '../client/src/index.ts';
 import { defined } from '../common/src/assert.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { deliberateDifferences } from './deliberate-differences.ts';
-import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 import { lastRelease } from './testing/last-release.ts';
+import { releasedBuild } from './testing/released-build.ts';
 import { streamsReady } from './tools/streams-ready.ts';
 
 /** The timeout includes time to install the release on the first run. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from 'vitest';
 import { shortlink } from '../e2e/harness/program.ts';
-import { releasedBuild } from './testing/histories/drivers/real-node.ts';
 import { lastRelease } from './testing/last-release.ts';
+import { releasedBuild } from './testing/released-build.ts';
 import { runReleasedScenarios } from './tools/released-scenarios.ts';
 import type { Scenarios } from './tools/released-scenarios.ts';
 

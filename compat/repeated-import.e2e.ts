@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { cli } from '../e2e/harness/command-line.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
-import { releasedBuild } from './testing/histories/drivers/real-node.ts';
+import { releasedBuild } from './testing/released-build.ts';
 import { raiseLevel } from './tools/levels.ts';
 
 const sheet = `url,owner,max_visits,guest

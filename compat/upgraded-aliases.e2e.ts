@@ -8,7 +8,7 @@ import { directoryStore } from '../e2e/harness/object-stores.ts';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import { eventually } from '../e2e/harness/wait.ts';
-import { releasedBuild } from './testing/histories/drivers/real-node.ts';
+import { releasedBuild } from './testing/released-build.ts';
 
 const url = 'https://example.com/';
 

@@ -13,7 +13,7 @@ import { shortlink } from '../e2e/harness/program.ts';
 import { SignInClient } from '../e2e/harness/sign-in-client.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
 import type { TestNode } from '../e2e/harness/test-node.ts';
-import { releasedBuild } from './testing/histories/drivers/real-node.ts';
+import { releasedBuild } from './testing/released-build.ts';
 
 const adminToken = 'admin-token-of-the-upgraded-cluster';
 const email = 'ann@example.com';

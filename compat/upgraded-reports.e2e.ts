@@ -6,7 +6,7 @@ import { connect } from '@shortlink/client';
 import { expect, it } from 'vitest';
 import { shortlink } from '../e2e/harness/program.ts';
 import { TestCluster } from '../e2e/harness/test-cluster.ts';
-import { releasedBuild } from './testing/histories/drivers/real-node.ts';
+import { releasedBuild } from './testing/released-build.ts';
 import { adminToken } from './tools/admin-token.ts';
 import { authEnv } from './tools/open-volumes.ts';
 

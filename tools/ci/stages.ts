@@ -28,6 +28,7 @@ const files = {
   releasedResults: 'compat/released-results.e2e.ts',
   releasedCommands: 'compat/released-commands.e2e.ts',
   histories: 'compat/histories.e2e.ts',
+  restoredHistories: 'histories/restores.e2e.ts',
   upgradedHistories: 'compat/upgraded-histories.e2e.ts',
   threeNodes: 'e2e/scenarios/main-job.e2e.ts',
   mixedVersions: 'compat/mixed-versions.e2e.ts',
@@ -107,6 +108,7 @@ export function integrationStages(): Stage[] {
       files.releasedData,
       files.releasedResults,
       files.histories,
+      files.restoredHistories,
       files.node20,
     ),
     vitest('features', ['bundles'], ...inPairs, '--tagsFilter=smoke', ...taggedFiles('e2e/**/*.e2e.ts', 'smoke')),
@@ -117,7 +119,9 @@ export function integrationStages(): Stage[] {
 
 /** The stages of `make test-full`. */
 export function fullStages(): Stage[] {
-  const scenarios = globSync('{e2e,compat}/**/*.e2e.ts', { exclude: ['**/node_modules/**', ...Object.values(files)] });
+  const scenarios = globSync('{e2e,compat,histories}/**/*.e2e.ts', {
+    exclude: ['**/node_modules/**', ...Object.values(files)],
+  });
   const raft = [node, 'node/src/core/raft/testing/conformance/main.ts'];
   const etcdScripts = join(conformanceData, 'etcd-raft');
   const histories = join(conformanceData, 'linearizability');
@@ -134,7 +138,15 @@ export function fullStages(): Stage[] {
     vitest('incidents', ['bundles'], files.incidents),
     stage('costs', [node, 'bench/src/main.ts', 'costs']),
     vitest('mixed-versions-slow', ['bundles'], slow, files.mixedVersions, files.releasedData),
-    vitest('histories', ['bundles'], ...inPairs, slow, files.histories, files.upgradedHistories),
+    vitest(
+      'histories',
+      ['bundles'],
+      ...inPairs,
+      slow,
+      files.histories,
+      files.restoredHistories,
+      files.upgradedHistories,
+    ),
     vitest('package', ['package']),
     onKind(vitest('compose', ['platforms'], ...composeTests)),
     stage('conformance-raft', [...raft, 'node/src/core/raft/testdata'], 'line'),

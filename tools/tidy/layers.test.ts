@@ -47,7 +47,7 @@ describe('the boundary between the store and links', () => {
 describe('directory cycles', () => {
   test('no two directories import each other', () => {
     // Tests and their helpers are exempt, because they may import anything that they test.
-    const code = sources.filter((path) => !/\.(?:test|e2e|k8s)\.ts$|\/testing\//.test(path));
+    const code = sources.filter((path) => !/\.(?:test|e2e|k8s)\.ts$|\/testing\/|^histories\//.test(path));
     expect(directoryCycles(new Map(code.map((path) => [path, readSource(path)])))).toEqual([]);
   });
 

@@ -132,6 +132,8 @@ export const allowed: Readonly<
   },
   // The fuzzers call every parser directly. They count as test code, which may import any layer.
   fuzz: { values: [] },
+  // The generated histories assemble servers in process, and also count as test code.
+  histories: { values: [] },
   tools: {
     values: [
       'api',

@@ -33,6 +33,6 @@ export function isGenerated(path: string): boolean {
 }
 
 export function isTest(path: string): boolean {
-  const isHelper = path.includes('/testing/') || /^(?:e2e\/kubernetes|fuzz)\//.test(path);
+  const isHelper = path.includes('/testing/') || /^(?:e2e\/kubernetes|fuzz|histories)\//.test(path);
   return isHelper || /\.(?:test|e2e|package|platform)\.ts$/.test(path);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { roles } from '@shortlink/common/people/roles.ts';
-import type { runCli } from '../../../../node/src/cli/testing/fake-io.ts';
+import type { runCli } from '../../node/src/cli/testing/fake-io.ts';
 import type { IdentityProvider } from './identity-provider.ts';
 
 export const rootToken = 'admin-token';

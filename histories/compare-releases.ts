@@ -3,8 +3,8 @@
 // generates the history, so it contains only what a script for that release could do.
 import { join } from 'node:path';
 import { defined } from '@shortlink/common/assert.ts';
-import type { Operation } from '../../../api/src/operation.ts';
-import type { KnownDifference } from '../../deliberate-differences.ts';
+import type { Operation } from '../api/src/operation.ts';
+import type { KnownDifference } from '../compat/deliberate-differences.ts';
 import type { Result } from './connection.ts';
 import { differencesOf } from './differences.ts';
 import { startIdentityProvider } from './drivers/identity-provider.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the operations and commands that the histories must use. One that is added to the product is required
 // automatically, until it gets a step or a reason here.
-import type { tags } from '../../../api/src/operation.ts';
-import { operations } from '../../../api/src/resources/all.ts';
-import { shortlink } from '../../../node/src/cli/commands.ts';
+import type { tags } from '../api/src/operation.ts';
+import { operations } from '../api/src/resources/all.ts';
+import { shortlink } from '../node/src/cli/commands.ts';
 
 interface Omission {
   readonly reason: string;

@@ -11,3 +11,6 @@ export function fullTierSeeds(count: number): readonly number[] {
   assert(first <= last, 'HISTORY_SEEDS must have the form A..B');
   return Array.from({ length: last - first + 1 }, (_, i) => first + i);
 }
+
+/** On real nodes, these steps would take most of the time in CI. */
+export const restarts: readonly string[] = ['changePublicUrl', 'changeProvider'];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps in which people join, sign in and out, and change their address or provider.
 import { defined } from '@shortlink/common/assert.ts';
-import { freshMs } from '../../../../node/src/services/people/record-cache.ts';
+import { freshMs } from '../../node/src/services/people/record-cache.ts';
 import { anonymous, cookieOf } from '../connection.ts';
 import type { Result } from '../connection.ts';
 import { observeRequest } from '../model/check-access.ts';

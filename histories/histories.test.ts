@@ -3,16 +3,16 @@
 // histories" in docs/testing.md.
 import { minimumLevel, newestLevel } from '@shortlink/common/levels.ts';
 import { afterAll, expect, test } from 'vitest';
-import { normalized } from './testing/histories/compare-releases.ts';
-import { requiredRoutes } from './testing/histories/coverage.ts';
-import { startIdentityProvider } from './testing/histories/drivers/identity-provider.ts';
-import { InProcess } from './testing/histories/drivers/in-process.ts';
-import { History, shrink } from './testing/histories/history.ts';
-import type { Outcome, Plan } from './testing/histories/history.ts';
-import { regressions, riskyHistories } from './testing/histories/past-faults.ts';
-import { readEventPages } from './testing/histories/reads.ts';
-import { fullTierSeeds } from './testing/histories/seeds.ts';
-import { tours } from './testing/histories/tours.ts';
+import { normalized } from './compare-releases.ts';
+import { requiredRoutes } from './coverage.ts';
+import { startIdentityProvider } from './drivers/identity-provider.ts';
+import { InProcess } from './drivers/in-process.ts';
+import { History, shrink } from './history.ts';
+import type { Outcome, Plan } from './history.ts';
+import { regressions, riskyHistories } from './past-faults.ts';
+import { readEventPages } from './reads.ts';
+import { fullTierSeeds } from './seeds.ts';
+import { tours } from './tours.ts';
 
 const timeout = 300_000;
 const provider = await startIdentityProvider();

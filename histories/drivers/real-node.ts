@@ -10,14 +10,11 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { assert } from '@shortlink/common/assert.ts';
 import { newestLevel } from '@shortlink/common/levels.ts';
-import { freeBasePort } from '../../../../e2e/harness/ports.ts';
-import { root, shortlink } from '../../../../e2e/harness/program.ts';
-import { TestCluster } from '../../../../e2e/harness/test-cluster.ts';
-import { TestNode } from '../../../../e2e/harness/test-node.ts';
-import { eventually } from '../../../../e2e/harness/wait.ts';
-import { releasedTree } from '../../../tools/released-tree.ts';
-import { commitOf, levelOf } from '../../../tools/releases.ts';
-import type { ReleasedVersion } from '../../../tools/releases.ts';
+import { freeBasePort } from '../../e2e/harness/ports.ts';
+import { root, shortlink } from '../../e2e/harness/program.ts';
+import { TestCluster } from '../../e2e/harness/test-cluster.ts';
+import { TestNode } from '../../e2e/harness/test-node.ts';
+import { eventually } from '../../e2e/harness/wait.ts';
 import { firstSettings, nodeOptions, rootToken } from './driver.ts';
 import type { Driver, Settings } from './driver.ts';
 import type { IdentityProvider } from './identity-provider.ts';
@@ -30,13 +27,6 @@ export interface Build {
 }
 
 export const currentBuild: Build = { tree: root, program: shortlink, level: newestLevel };
-
-/** Calls `skip` if the release is not in the history of this checkout. */
-export async function releasedBuild(version: ReleasedVersion, skip: (reason: string) => never): Promise<Build> {
-  const tree = await releasedTree(commitOf(version));
-  if ('missing' in tree) return skip(tree.missing);
-  return { tree: tree.path, program: join(tree.path, 'node/bin/shortlink'), level: levelOf(version) };
-}
 
 /** Unlike `import`, this bypasses Vite, which would transform every file of the CLI. */
 const load = createRequire(import.meta.url);
