@@ -5,7 +5,7 @@ import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 const form = /^(\d{4})-(\d{2})-(\d{2})[Tt ](\d{2}):(\d{2}):(\d{2})(?:[.,](\d+))?(?:[Zz]|([+-])(\d{2}):(\d{2}))$/;
 /** The Gregorian calendar repeats after this period. */
 const cycleYears = 400;
-const cycleMs = 146_097 * 86_400_000;
+const cycleMs = 146_097 * dayMs;
 
 /** Parses an RFC 3339 timestamp to milliseconds since the Unix epoch, rounded down. Returns undefined if it is invalid. */
 export function parseTimestamp(text: string): number | undefined {

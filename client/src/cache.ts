@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { CacheEntry, Methods } from './api.gen.ts';
 import { ShortlinkError } from './errors.ts';
+import { cursorPagesOf } from './pages.ts';
 
 export interface CacheSetOptions {
   /** By default, the key does not expire. */
@@ -53,11 +54,7 @@ export class Cache {
 
   /** Lists entries in byte order. */
   async *scan(range: CacheRange = {}): AsyncGenerator<CacheEntry> {
-    let cursor: string | undefined;
-    do {
-      const page = await this.#api.scanCache({ ...range, cache: this.#cache, cursor });
-      yield* page.entries;
-      cursor = page.cursor ?? undefined;
-    } while (cursor !== undefined);
+    const pages = cursorPagesOf(async (cursor) => this.#api.scanCache({ ...range, cache: this.#cache, cursor }));
+    for await (const page of pages) yield* page.entries;
   }
 }

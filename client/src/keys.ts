@@ -5,6 +5,7 @@ import { change } from './changes.ts';
 import type { Written } from './changes.ts';
 import { isNotFound } from './errors.ts';
 import type { IfRevision } from './links.ts';
+import { cursorPagesOf } from './pages.ts';
 import { isDotSegment } from './paths.ts';
 
 export interface Key {
@@ -53,11 +54,7 @@ export class Keys {
 
   /** Lists all keys with a prefix, in byte order. */
   async *list(prefix = ''): AsyncGenerator<Key> {
-    let cursor: string | undefined;
-    do {
-      const page = await this.#api.listKeys({ prefix, cursor });
+    for await (const page of cursorPagesOf(async (cursor) => this.#api.listKeys({ prefix, cursor })))
       yield* page.keys as readonly Key[];
-      cursor = page.cursor ?? undefined;
-    } while (cursor !== undefined);
   }
 }

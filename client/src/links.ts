@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { AckOption } from './api-route.ts';
 import type * as Api from './api.gen.ts';
-import { pagesOf } from './pages.ts';
+import { cursorPagesOf, pagesOf } from './pages.ts';
 
 export type Link = Api.Link;
 export type LinkChanges = Api.LinkChanges;
@@ -79,11 +79,7 @@ export class Links {
 
   /** Lists a creator's links in creation order. */
   async *list(creatorId: string): AsyncGenerator<Link> {
-    let cursor: string | undefined;
-    do {
-      const page = await this.#api.listLinks({ creatorId, cursor });
+    for await (const page of cursorPagesOf(async (cursor) => this.#api.listLinks({ creatorId, cursor })))
       yield* page.links;
-      cursor = page.cursor ?? undefined;
-    } while (cursor !== undefined);
   }
 }

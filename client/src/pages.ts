@@ -16,6 +16,16 @@ export async function* pagesOf<Page extends Continued>(
   } while (cursor !== undefined);
 }
 
+/** Like `pagesOf`, for the lists that have `cursor`. Nodes of an earlier release omit their `nextCursor`. */
+export function cursorPagesOf<Page extends { readonly cursor: string | null }>(
+  read: (cursor: string | undefined) => Promise<Page>,
+): AsyncGenerator<Page> {
+  return pagesOf(async (cursor) => {
+    const page = await read(cursor);
+    return { ...page, nextCursor: page.cursor ?? undefined };
+  });
+}
+
 export async function allPages<Page extends Continued>(
   read: (cursor: string | undefined) => Promise<Page>,
 ): Promise<readonly Page[]> {

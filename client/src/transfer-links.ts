@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transfers all live and expired links of one owner, and reports the others.
 // Each link moves atomically, so an interrupted run can simply be repeated.
-import type { Link, MatchingLink, Methods, TrashPage } from './api.gen.ts';
+import type { Link, MatchingLink, Methods } from './api.gen.ts';
 import { isItemRejected } from './each-item.ts';
 import { hasReason } from './errors.ts';
 import { examplesMax } from './link-examples.ts';
+import { cursorPagesOf, pagesOf } from './pages.ts';
 
 export interface TransferProgress {
   readonly transferred: number;
@@ -128,16 +129,9 @@ async function* listedPagesOf(api: Methods, creatorId: string): AsyncGenerator<r
   const query = { creatorId, limit: 20 * concurrency };
   // A node resolves `user:ID` to that person's owner ID, whose links `ifCreatorId` would not match.
   const isOwn = (link: Link): boolean => link.creatorId === creatorId;
-  let cursor: string | undefined;
-  do {
-    const page = await api.listLinks({ ...query, cursor });
+  for await (const page of cursorPagesOf(async (cursor) => api.listLinks({ ...query, cursor })))
     yield page.links.filter(isOwn);
-    cursor = page.cursor ?? undefined;
-  } while (cursor !== undefined);
   // The trash comes last, so that it includes the links that were removed in the meantime.
-  do {
-    const page: TrashPage = await api.listTrash({ ...query, cursor, includeRetained: true });
+  for await (const page of pagesOf(async (cursor) => api.listTrash({ ...query, cursor, includeRetained: true })))
     yield page.links.filter(isOwn);
-    cursor = page.nextCursor;
-  } while (cursor !== undefined);
 }

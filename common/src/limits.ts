@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs } from './durations.ts';
 
 /** Fixed limits that several components share, such as code and URL lengths and batch sizes. */
 export const limits = {
@@ -95,7 +96,7 @@ export const limits = {
    * The maximum duration of a hold, which postpones a node's transition to OUT during planned downtime. A node that
    * will be down for longer should be removed.
    */
-  holdMaxMs: 24 * 60 * 60_000,
+  holdMaxMs: dayMs,
 } as const;
 
 /** The longest range bound that is ever needed. The smallest bound that sorts after a key is one byte longer than it. */

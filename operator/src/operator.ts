@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { nodePki } from '@shortlink/common/adapters/node-pki.ts';
 import type { Clock, Timers } from '@shortlink/common/clock.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { Random } from '@shortlink/common/random.ts';
 import { GrpcClusterApi } from './adapters/grpc-cluster-api.ts';
 import { sha256 } from './adapters/sha256.ts';
@@ -49,7 +50,7 @@ import { Expectations } from './runtime/writes/expectations.ts';
 const controllerName = 'shortlinkcluster';
 const fieldManager = 'shortlink-operator';
 const reconcileTimeoutMs = 60_000;
-const resyncMs = 10 * 60_000;
+const resyncMs = 10 * minuteMs;
 const ours = { labelSelector: clusterLabel };
 /** The built-in kinds that a cluster owns. PodMonitors are watched separately, because their CRD may be missing. */
 const owned = ownedAndWatched.filter((resource) => resource !== resources.podMonitor);

@@ -12,7 +12,7 @@ export const allowed: Readonly<
   // Runs in browsers.
   client: { values: [] },
   importer: { values: ['client', 'common'] },
-  console: { values: ['client', 'importer'], types: ['api'] },
+  console: { values: ['client', 'importer', 'common'], types: ['api'] },
   common: { values: [] },
   api: { values: ['common'] },
   proto: { values: [] },

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import { RocksKvEngine } from '../../../node/src/adapters/rocksdb/rocks-kv-engine.ts';
 import { zlibChunkCodec } from '../../../node/src/adapters/system/zlib-chunk-codec.ts';
@@ -19,7 +20,7 @@ import { describeStateRow } from '../../../node/src/core/chunk/rows/describe-sta
 import { allPartitions, clickPartitions, partitionOf } from '../../../node/src/core/links/clicks/rows/click-records.ts';
 import { namespaces } from '../../../node/src/core/statemachine/rows/keys.ts';
 import { encodeRecordRow, recordKinds, recordSuffix } from '../../../node/src/core/statemachine/rows/record-row.ts';
-import { dayMs, hourMs, overviewSeries } from '../../../node/src/services/analytics/click-storage/click-series.ts';
+import { overviewSeries } from '../../../node/src/services/analytics/click-storage/click-series.ts';
 import { ruleIdOf } from '../../../node/src/services/analytics/click-storage/combinations.ts';
 import { StoredClicks } from '../../../node/src/services/analytics/click-storage/stored-clicks.ts';
 import { foldOptions, foldPartitions } from '../../../node/src/services/analytics/clicks/fold/fold-partitions.ts';

@@ -3,6 +3,7 @@
 import type { Resharding, ShardListing, ShardSummary, SplitRequest } from '../admin/shard-listing.ts';
 import { fromHex, utf8 } from '../bytes.ts';
 import type { OptionTable, RawValues } from '../config/options.ts';
+import { dayMs } from '../durations.ts';
 import { sizeText } from '../text/size-text.ts';
 import { CliError } from './exit-codes.ts';
 import { clearProgress } from './io.ts';
@@ -43,9 +44,9 @@ export const waitFlags = {
 
 export const waitTimeout = {
   kind: 'durationMs',
-  default: 86_400_000,
+  default: dayMs,
   min: 1,
-  max: 7 * 86_400_000,
+  max: 7 * dayMs,
   help: 'Timeout for the whole command, including --wait.',
 } as const;
 

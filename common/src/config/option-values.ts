@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses, validates and formats option values by kind, such as integers, durations, sizes and lists.
+import { dayMs, hourMs } from '../durations.ts';
 
 /** Returns undefined if the value is valid, and otherwise a phrase that completes the sentence "The value is …". */
 export type ValueCheck = (value: string) => string | undefined;
@@ -90,8 +91,8 @@ const durationUnits: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1000,
   m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
+  h: hourMs,
+  d: dayMs,
 };
 const byteUnits: Readonly<Record<string, number>> = { '': 1, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Encodes the IDs of signed tokens. Nodes do not store these tokens, so the ID holds everything that revocation needs.
+import { dayMs, minuteMs } from '../durations.ts';
 
 /** Both times include the offset of the cluster's time corrections (docs/spec/time.md). */
 export interface TokenId {
@@ -19,9 +20,9 @@ export const revocationLimits = {
    */
   issuers: 2048,
   /** How long a revocation is kept after its token expires, to cover nodes whose clocks are behind. */
-  marginMs: 5 * 60_000,
+  marginMs: 5 * minuteMs,
   /** The maximum lifetime of a token. */
-  tokenLifeMs: 24 * 60 * 60_000,
+  tokenLifeMs: dayMs,
 } as const;
 
 export const signedTokenLimits = {

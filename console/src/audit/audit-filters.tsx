@@ -2,6 +2,7 @@
 import type { Api } from '@shortlink/client';
 import { percentDecoded } from '@shortlink/client/codes.ts';
 import type { EventQuery } from '@shortlink/client/event-pages.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import type { VNode } from 'preact';
 import { pastedCode } from '../addresses/short-url.ts';
 import { ActorName } from '../owners/owner-name.tsx';
@@ -29,7 +30,7 @@ export function filterOf(params: URLSearchParams, domains: readonly Api.Domain[]
     ...(code && { code }),
     ...(actor && { actor }),
     ...(type && { type: [type as Api.EventType] }),
-    ...(hours > 0 && { since: new Date(Date.now() - hours * 3_600_000).toISOString() }),
+    ...(hours > 0 && { since: new Date(Date.now() - hours * hourMs).toISOString() }),
   };
 }
 

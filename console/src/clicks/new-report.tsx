@@ -3,6 +3,7 @@
 import { defaultDomain } from '@shortlink/client/codes.ts';
 import { reportUrl } from '@shortlink/client/shared-reports.ts';
 import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { useDomains } from '../state/domains.ts';
@@ -63,7 +64,7 @@ export function NewReport({
       ...(subject.code === undefined && { creatorId }),
       allLinks: isAllLinks(subject) || undefined,
       title: title.trim() || undefined,
-      expiresAt: days === 0 ? undefined : new Date(Date.now() + days * 86_400_000).toISOString(),
+      expiresAt: days === 0 ? undefined : new Date(Date.now() + days * dayMs).toISOString(),
       domain,
       allDomains: (canLimit && domain === undefined) || undefined,
       brandDomain,

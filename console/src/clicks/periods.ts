@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The periods that the statistics can show. They consist of whole days in the chosen time zone.
 import type { Api } from '@shortlink/client';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { clicksText, locale, t } from '../text/language.ts';
 import type { Text } from '../text/language.ts';
 import { dateIn, zoneOf } from './time-zone.ts';
@@ -19,7 +20,6 @@ export const periodParams = ['days', 'from', 'to', 'tz', 'previous'];
 /** The first and last date. */
 type Days = readonly [from: string, to: string];
 
-const dayMs = 86_400_000;
 const hourlyMaxDays = 3;
 const shownMinDays = 7;
 const idleMaxDays = 30;

@@ -3,6 +3,7 @@
 import type { Api } from '@shortlink/client';
 import { firstVariantOf } from '@shortlink/client/ab-tests.gen.ts';
 import { ShortlinkError } from '@shortlink/client/errors.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { variantsOf } from '../link/variants.ts';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -16,7 +17,6 @@ import type { Breakdown } from './ranking.tsx';
 import { testStartOf } from './test-start.ts';
 import type { TestStart } from './test-start.ts';
 
-const dayMs = 86_400_000;
 const card = { title: 'A/B test', filter: 'destination' } as const;
 const startTexts: Readonly<Record<TestStart['kind'], string>> = {
   exact: 'when the test started',

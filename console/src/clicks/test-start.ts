@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the start of a link's A/B test in its history. Changing a variant or a share starts a new test.
 import type { Api } from '@shortlink/client';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { variantsOf } from '../link/variants.ts';
 
 type Tested = Pick<Api.Link, 'url' | 'rules'>;
@@ -12,7 +13,7 @@ export interface TestStart {
   readonly kind: 'exact' | 'nextQuarter' | 'earliestKnown';
 }
 
-const quarterMs = 15 * 60_000;
+const quarterMs = 15 * minuteMs;
 
 /** `versions` are newest first. Without them, the test has run at least since the link's last change. */
 export function testStartOf(

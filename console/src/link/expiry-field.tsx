@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { hourMs } from '@shortlink/common/durations.ts';
 import type { VNode } from 'preact';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -11,7 +12,7 @@ const endOfDay = '23:59';
 const presetHours = { '1 hour': 1, '1 day': 24, '7 days': 7 * 24, '30 days': 30 * 24 };
 
 function expiryIn(hours: number): string {
-  return toLocalInput(new Date(Date.now() + hours * 3_600_000).toISOString());
+  return toLocalInput(new Date(Date.now() + hours * hourMs).toISOString());
 }
 
 export function suggestedExpiry(): string {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Api } from '@shortlink/client';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { isEditable } from '../link/editable.ts';
@@ -29,8 +30,6 @@ import { PurgeDialog } from './purge-dialog.tsx';
 import { ListHeader, RowCheckbox, useSelection } from './selection.tsx';
 import type { Selection } from './selection.tsx';
 import { usePages } from './use-pages.tsx';
-
-const dayMs = 86_400_000;
 
 /** Without a query, the shards list the trash, most recently deleted first. That also works without a search index. */
 async function loadTrash(search: Search, options: { signal: AbortSignal }): Promise<Api.SearchPage> {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The filter for links without a recent click. The route holds a local date, so that a bookmark keeps its meaning.
+import { dayMs } from '@shortlink/common/durations.ts';
 import { formatDate, toLocalInput } from '../text/format.ts';
 
 const offeredDays = [30, 90, 180, 365];
@@ -11,8 +12,7 @@ export function unusedSinceOf(params: URLSearchParams): string | undefined {
 }
 
 export function unusedOptions(params: URLSearchParams): (readonly [value: string, text: string])[] {
-  const dateOf = (days: number): string =>
-    toLocalInput(new Date(Date.now() - days * 86_400_000).toISOString()).slice(0, 10);
+  const dateOf = (days: number): string => toLocalInput(new Date(Date.now() - days * dayMs).toISOString()).slice(0, 10);
   const options = new Map([
     ['', 'Any activity'],
     ...offeredDays.map((days) => [dateOf(days), `Unused ${days} days`] as const),

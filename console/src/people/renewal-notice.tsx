@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { VNode } from 'preact';
 import { renewSession, session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
@@ -6,8 +7,6 @@ import { refreshQueries } from '../state/use-query.ts';
 import { formatTime } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/states.tsx';
-
-const dayMs = 86_400_000;
 
 /** Appears in the second half of an invited person's session, because they have no password with which to start another. */
 export function RenewalNotice(): VNode | null {

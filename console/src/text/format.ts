@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Formats counts, sizes and times for display, in the reader's locale.
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { locale } from './language.ts';
 
 export function formatNumber(value: number): string {
@@ -41,7 +42,7 @@ const minutesPer = [
 const relative = new Intl.RelativeTimeFormat('en');
 
 export function relativeTime(time: string, nowMs: number): string {
-  const minutes = Math.round((Date.parse(time) - nowMs) / 60_000);
+  const minutes = Math.round((Date.parse(time) - nowMs) / minuteMs);
   const unit = minutesPer.find(([, size]) => Math.abs(minutes) >= size);
   return unit === undefined ? 'just now' : relative.format(Math.round(minutes / unit[1]), unit[0]);
 }
@@ -50,7 +51,7 @@ export function relativeTime(time: string, nowMs: number): string {
 export function toLocalInput(time: string | null | undefined): string {
   if (time === null || time === undefined) return '';
   const date = new Date(time);
-  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
+  return new Date(date.getTime() - date.getTimezoneOffset() * minuteMs).toISOString().slice(0, 16);
 }
 
 export function fromLocalInput(value: string): string | null {

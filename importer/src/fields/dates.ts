@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Parses dates as exports and spreadsheets write them. `parseDate` reads a time without a zone as UTC.
+import { minuteMs } from '@shortlink/common/durations.ts';
 
 export type DateOrder = 'dmy' | 'mdy';
 
@@ -81,5 +82,5 @@ function timeOfDayMs([, hour, minute, second = '0', half, sign, zoneHours = '0',
   const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
   if (hours > 24 || Number(minute) > 59) return undefined;
   const zone = (sign === '-' ? -1 : 1) * (Number(zoneHours) * 60 + Number(zoneMinutes));
-  return (hours * 60 + Number(minute) - zone) * 60_000 + Math.floor(Number(second.replace(',', '.')) * 1000 + 0.001);
+  return (hours * 60 + Number(minute) - zone) * minuteMs + Math.floor(Number(second.replace(',', '.')) * 1000 + 0.001);
 }

@@ -2,6 +2,7 @@
 // Recognizes the columns that restrict access to a link, or may do so. The word lists err on the side of suspicion,
 // because a wrong match rejects a row with a message, whereas a missed one publishes a link.
 import { booleanRestrictionNames } from '@shortlink/client/boolean-options.gen.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { isDenial, isNull, isOn, isSet } from '../model/cells.ts';
 import { isHeadingOf, normalizeHeading } from '../model/headings.ts';
 import { parseDate } from './dates.ts';
@@ -99,5 +100,5 @@ export function suspicionOf(heading: string, name: string): Suspicion {
 function isFutureDate(cell: string): boolean {
   if (!/^\d{1,4}[/.-]\d{1,2}[/.-]\d{2}/.test(cell)) return false;
   const times = [parseDate(cell, 'dmy'), parseDate(cell, 'mdy')].filter((ms) => typeof ms === 'number');
-  return times.length > 0 && Math.min(...times) > Date.now() + 86_400_000;
+  return times.length > 0 && Math.min(...times) > Date.now() + dayMs;
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import { ImportError } from '../model/source.ts';
-
-const dayMs = 86_400_000;
 
 /** Converts the times on a clock in one time zone to instants. */
 export class TimeZone {
@@ -31,6 +30,6 @@ export class TimeZone {
 
   #offsetMs(atMs: number): number {
     const [, sign, hours = '0', minutes = '0'] = /GMT(?:([+-])(\d+):(\d+))?/.exec(this.#format.format(atMs)) ?? [];
-    return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+    return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * minuteMs;
   }
 }

@@ -6,6 +6,7 @@ import { booleanOptionNames } from '@shortlink/client/boolean-options.gen.ts';
 import type { BooleanOptionName } from '@shortlink/client/boolean-options.gen.ts';
 import { publicAttributeNames, publicAttributes } from '@shortlink/client/link-attributes.gen.ts';
 import type { ExportedAttributeName, PublicAttributeName } from '@shortlink/client/link-attributes.gen.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { variantRules } from '../fields/ab-variants.ts';
 import { withCampaign, withPath } from '../fields/campaigns.ts';
 import { parseDate, precisionOf } from '../fields/dates.ts';
@@ -83,7 +84,7 @@ type OtherAttributeName = Exclude<ExportedAttributeName, PublicAttributeName | B
 type LinkFields = { -readonly [Name in keyof ImportedLink]?: ImportedLink[Name] | undefined };
 
 /** As in the console's form, an end date lasts until 23:59. */
-const endOfDayMs = (23 * 60 + 59) * 60_000;
+const endOfDayMs = (23 * 60 + 59) * minuteMs;
 export const fixedQueryWarning =
   "a visitor cannot override the destination's query parameters, although the source may have allowed it";
 

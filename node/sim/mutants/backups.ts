@@ -49,7 +49,7 @@ export const backupMutants: readonly Mutant[] = [
         to: 'old.map(({ name }) => name)',
       },
       // Removes the one-hour delay, which is longer than a run.
-      { file: 'core/backup/checkpoint-plan.ts', from: 'number = 60 * 60_000;', to: 'number = 0;' },
+      { file: 'core/backup/checkpoint-plan.ts', from: 'number = hourMs;', to: 'number = 0;' },
     ],
     mutation: rebuilt,
   },

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { checkAddressRange } from './addresses.ts';
 import { describeShare } from './memory-shares.ts';
 import type { NodeOptionTable } from './node-option-spec.ts';
@@ -15,9 +16,9 @@ export const clickOptions = {
   'clicks.foldMs': {
     field: 'spec.clicks.foldInterval',
     kind: 'durationMs',
-    default: 3_600_000,
+    default: hourMs,
     min: 1000,
-    max: 86_400_000,
+    max: dayMs,
     help: 'Longest interval between folds, which move committed clicks into the rows of their links. It applies while many distinct links are visited; otherwise folds run every minute. A longer interval saves writes, but slows down statistics.',
   },
   'clicks.ignoreNetworks': {

@@ -4,14 +4,15 @@
 import { networkInterfaces } from 'node:os';
 import { bucketServiceOf, bucketUrlForms, isSameObjectStore } from '@shortlink/common/admin/object-store-url.ts';
 import {
-  formatHostPort,
   dualStackHost,
+  formatHostPort,
   isLoopback,
   isWildcard,
   loopbackAddress,
   parseHostPort,
 } from '@shortlink/common/config/host-port.ts';
 import type { OptionProblem } from '@shortlink/common/config/options.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { parseNamedAddress } from './addresses.ts';
 import type { NamedAddress } from './addresses.ts';
 import type { ContainerMemory } from './container-memory.ts';
@@ -119,10 +120,10 @@ export function initialNodes(config: {
 }
 
 /** Default of streams.eraseWithinMs. */
-const eraseWithinMs = 30 * 24 * 60 * 60_000;
+const eraseWithinMs = 30 * dayMs;
 
 /** Default of backup.windowMs. */
-const windowMs = 7 * 24 * 60 * 60_000;
+const windowMs = 7 * dayMs;
 
 /**
  * The default of `chunks.maxHotBytes`, as a multiple of the generation size (`chunks.sealAfterBytes`). Up to 16

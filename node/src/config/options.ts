@@ -81,7 +81,7 @@ export const options = {
   'cluster.levelSoakMs': {
     field: undefined,
     kind: 'durationMs',
-    default: 86_400_000,
+    default: dayMs,
     min: 0,
     max: 2_592_000_000,
     help:

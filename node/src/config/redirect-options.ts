@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { minuteMs } from '@shortlink/common/durations.ts';
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import { brandChecks, siteLimits } from '@shortlink/common/links/domain-site.ts';
 import { domainLimits } from '@shortlink/common/links/domains.ts';
 import { checkAddressRange, checkListenAddress, checkReachableAddress } from './addresses.ts';
@@ -96,7 +96,7 @@ export const redirectOptions = {
     kind: 'durationMs',
     default: 3000,
     min: 0,
-    max: 24 * 60 * minuteMs,
+    max: dayMs,
     help:
       'How long to wait for an unresponsive shard before serving redirects from local data, with an Age header. ' +
       'Requires redirect.leases and the link cache.',
@@ -106,7 +106,7 @@ export const redirectOptions = {
     kind: 'durationMs',
     default: 60 * minuteMs,
     min: 0,
-    max: 7 * 24 * 60 * minuteMs,
+    max: 7 * dayMs,
     help: 'Maximum age of the data in a stale redirect. Older data results in 503. 0 disables stale redirects.',
   },
   'redirect.maxConnections': {

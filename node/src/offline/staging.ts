@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { defined } from '@shortlink/common/assert.ts';
 import { systemFailure } from '@shortlink/common/cli/exit-codes.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { sha256 } from '../adapters/system/sha256.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -126,7 +127,7 @@ function openParts(settings: StagingSettings) {
 
 /** A load cannot resume, so it waits for a long time if the store is unavailable or the process was suspended. */
 export async function openForChunks(config: Config, signal: AbortSignal): Promise<ObjectStore> {
-  const retries = { maxAttempts: 1000, attemptTimeoutMs: 120_000, minTimeoutMs: 30 * 60_000, signal };
+  const retries = { maxAttempts: 1000, attemptTimeoutMs: 120_000, minTimeoutMs: 30 * minuteMs, signal };
   return openRetryingStore(config.objectStore, { ...usualRetryPolicy, ...retries });
 }
 

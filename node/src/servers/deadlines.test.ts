@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { expect, it, onTestFinished } from 'vitest';
 import { deadlineExceeded } from '../ports/deadline.ts';
 import type { CallOptions } from '../ports/shards.ts';
-import { dayMs } from '../services/analytics/click-storage/click-series.ts';
 import { dateOf, storeDailySums } from '../services/analytics/clicks/testing/recorded-daily-sums.ts';
 import { listRecords } from '../services/records/records.ts';
 import { linkSeries } from '../services/shared/link-series.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { hourMs, minuteMs } from '@shortlink/common/durations.ts';
 
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: minuteMs, h: hourMs };
 
 /** Parses a duration such as `30s` or `1h30m` into milliseconds; undefined when it is invalid. */
 export function durationMs(text: string): number | undefined {

@@ -4,6 +4,7 @@
 // A CA is rotated in three phases, so that nodes trust each other throughout (K-I11): the new CA is added to the trust
 // bundle, then it signs a new node certificate, and finally the old CA is removed. Each phase waits `propagationMs` for
 // the previous one to reach all nodes.
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { Intent, TlsIntent } from './intent.ts';
 import type { AuthorityState, CertificateState, Observed, SecretState } from './observed.ts';
 import type { PlanPart, Step } from './step.ts';
@@ -13,7 +14,7 @@ import type { PlanPart, Step } from './step.ts';
  * files, and a node takes another second to reload them. A new CA is trusted for `propagationMs` before it signs
  * anything, and the old CA stays trusted for `propagationMs` after its last certificate was replaced (K-I11).
  */
-export const propagationMs = 10 * 60_000;
+export const propagationMs: number = 10 * minuteMs;
 /** If a certificate expires within this time, it is renewed without waiting for propagation. */
 const lastMinuteMs = 60_000;
 
@@ -116,7 +117,7 @@ function certificatePart(
     if (!hasPropagated && notAfterMs - nowMs > lastMinuteMs)
       return {
         steps: [],
-        waitingFor: `all nodes to load the new CA, which may take ${propagationMs / 60_000} minutes`,
+        waitingFor: `all nodes to load the new CA, which may take ${propagationMs / minuteMs} minutes`,
       };
     return only(renewCertificate(tls, 'all nodes now trust the new CA', { issue: true }));
   }
@@ -127,7 +128,7 @@ function certificatePart(
   if (nowMs - (issuedAtMs ?? nowMs) < propagationMs)
     return {
       steps: [],
-      waitingFor: `all nodes to use a certificate signed by the new CA, which may take ${propagationMs / 60_000} minutes`,
+      waitingFor: `all nodes to use a certificate signed by the new CA, which may take ${propagationMs / minuteMs} minutes`,
     };
   return only(renewCertificate(tls, 'certificates signed by the old CA are no longer in use', { issue: false, drop }));
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert, defined, unreachable } from '@shortlink/common/assert.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { DesiredObject } from '../desired/desired-objects.ts';
 import { fenceAnnotation, zoneAnnotation } from '../desired/names.ts';
@@ -18,11 +19,11 @@ import type { DesiredState } from './desired-state.ts';
 import type { CachedReads } from './kube/cached-reads.ts';
 import type { ClaimObject } from './kube/kube-views.ts';
 import { withUidOfExisting } from './kube/ownership.ts';
-import { claims, readIndividually, pods } from './kube/watched.ts';
+import { claims, pods, readIndividually } from './kube/watched.ts';
 import type { PendingPatch } from './metadata-patches.ts';
 
 /** How long the cluster waits for a restarting node before it moves that node's data. */
-const holdMs = 15 * 60_000;
+const holdMs = 15 * minuteMs;
 
 /**
  * Actions that are allowed even if this operator does not control the cluster, because they cannot remove a running pod

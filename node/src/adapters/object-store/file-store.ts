@@ -7,6 +7,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { copyBytes } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import {
   requireListQuery,
   requireNameStart,
@@ -42,7 +43,7 @@ import { abortStale, FileUpload, sweep } from './file-upload.ts';
  */
 const uploadsDirectory = '.uploads';
 /** Uploads that are unmodified for this long are assumed to belong to crashed writers. */
-const sweepAfterMs = 24 * 60 * 60_000;
+const sweepAfterMs = dayMs;
 const openTimeoutMs = 60_000;
 
 /**

@@ -3,6 +3,7 @@
 import type { OptionTable, RawValues } from '@shortlink/common/config/options.ts';
 import { parseAckLevel } from '@shortlink/common/data/ack-level.ts';
 import type { AckLevel } from '@shortlink/common/data/ack-level.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { checkReachableAddress } from '../../config/addresses.ts';
 import { outputFlags } from '../output/print-result.ts';
 import type { Api } from './api-client.ts';
@@ -38,7 +39,7 @@ export const clientFlags = {
     check: (text) => checkHeaderValue(text.trim()),
     help: 'API token. Prefer the environment variable, because flags are visible in the process list.',
   },
-  timeout: { kind: 'durationMs', default: 10_000, min: 1, max: 3_600_000, help: 'Timeout for the whole command.' },
+  timeout: { kind: 'durationMs', default: 10_000, min: 1, max: hourMs, help: 'Timeout for the whole command.' },
   ...outputFlags,
 } as const satisfies OptionTable;
 

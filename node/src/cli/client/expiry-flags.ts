@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The `--expires-at` and `--expires-in` flags of links and API keys.
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { timestampOf } from './typed-time.ts';
 
 export const expiryFlags = {
@@ -9,7 +10,7 @@ export const expiryFlags = {
     unit: 'TIME',
     help: 'Expiry time, such as 2030-01-31T14:00:00Z. Without a zone it is local, and a date alone means 23:59.',
   },
-  'expires-in': { kind: 'durationMs', min: 1, max: 100 * 365 * 86_400_000, help: 'Time until expiry, such as 90d.' },
+  'expires-in': { kind: 'durationMs', min: 1, max: 100 * 365 * dayMs, help: 'Time until expiry, such as 90d.' },
 } as const;
 
 export function expiryOf(flags: {

@@ -2,7 +2,7 @@
 // The sample data of `shortlink dev --demo`, which the browser tests share. It is as untidy as a real team's: a few
 // links have a problem, and many more only look as if they had one.
 import type { DomainSiteChanges, ImportedLink } from '@shortlink/client/api.gen.ts';
-import { dayMs } from '../../services/analytics/click-storage/click-series.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { desktop, historyDays, phone } from './demo-visits.ts';
 import type { Traffic } from './demo-visits.ts';
 

@@ -2,7 +2,7 @@
 // Invents the past visits of a sample link.
 import type { ImportedVisits } from '@shortlink/client/api.gen.ts';
 import { defined } from '@shortlink/common/assert.ts';
-import { dayMs, hourMs } from '../../services/analytics/click-storage/click-series.ts';
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 
 export interface Traffic {
   /** Visits on an ordinary weekday. */

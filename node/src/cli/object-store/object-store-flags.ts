@@ -2,6 +2,7 @@
 // Defines the flags `--endpoint`, `--region`, `--path-style` and `--credentials-file`.
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { OptionTable } from '@shortlink/common/config/options.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { objectStoreOptions } from '../../config/object-store-options.ts';
 import { ObjectStoreError } from '../../ports/object-store.ts';
 
@@ -15,7 +16,7 @@ export const objectStoreFlags = {
     kind: 'durationMs',
     default: 60_000,
     min: 100,
-    max: 3_600_000,
+    max: hourMs,
     help: 'Timeout for each object store request.',
   },
 } as const satisfies OptionTable;

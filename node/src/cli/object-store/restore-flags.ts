@@ -4,6 +4,7 @@ import { checkBackupName } from '@shortlink/common/admin/backup-name.ts';
 import { bucketServiceOf, isSameObjectStore } from '@shortlink/common/admin/object-store-url.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { OptionTable, RawValues } from '@shortlink/common/config/options.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { backupStoreSettings } from '../../config/backup-options.ts';
 import type { Config } from '../../config/options.ts';
 import { flagNames } from '../../core/backup/restore/restore-error.ts';
@@ -112,6 +113,6 @@ export function restoreChoice(
   const atMs = at === undefined ? undefined : parseRestoreTime(at);
   const backups = backup === undefined && config.backup.url !== '' ? backupStoreSettings(config) : undefined;
   const skipDamaged = flags['skip-damaged'];
-  const historyMs = config.links.historyDays * 86_400_000;
+  const historyMs = config.links.historyDays * dayMs;
   return { from, backups, cluster, atMs, backup, copy, adopt, again, takeOver, skipDamaged, exact, historyMs };
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the evidence that the newest backup can be restored. The replicated state records only that a backup was once
 // made, so each node also inspects its configured store, and keeps the result in memory.
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { lastAttempt } from './backup-state.ts';
 import type { BackupState } from './backup-state.ts';
 
@@ -32,7 +33,7 @@ export interface InspectedState extends BackupState {
 }
 
 /** How long an inspection counts as evidence, in running time. */
-export const detectionMs: number = 10 * 60_000;
+export const detectionMs: number = 10 * minuteMs;
 const objectsPerDetection = 4000;
 
 /** Larger stores are inspected less often, so that a node lists less than one page of objects per minute. */

@@ -2,6 +2,7 @@
 // Schedules the creation, verification and deletion of backups, and detects when they are overdue (`backup.*`).
 import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { isFuture } from '../cluster/retention-hold.ts';
 import { divergenceOf, isDoubtful, repairingBackup } from './backup-evidence.ts';
 import type { InspectedState } from './backup-evidence.ts';
@@ -33,12 +34,12 @@ export interface Postponed {
 }
 
 /** The delay before the schedule retries a failed job. */
-const retryMs = 5 * 60_000;
+const retryMs = 5 * minuteMs;
 /**
  * A job is overdue once its interval and a grace period have passed. The grace period is half of the interval, but at
  * least this long.
  */
-const graceMinMs = 15 * 60_000;
+const graceMinMs = 15 * minuteMs;
 
 /** Returns the job that is due now, if any. While jobs are pending, that can only be a backup that overtakes them. */
 export function dueJob(

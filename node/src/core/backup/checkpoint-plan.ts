@@ -2,6 +2,7 @@
 // Plans checkpoints, which back up the rows that are not yet in chunks. A checkpoint is incremental: it reuses the
 // parts of the previous checkpoint that are still needed, and adds the rows that changed. These rules decide which
 // parts to keep, when to rewrite all rows, and when to delete unused objects.
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import type { GenerationSummary } from '../lifecycle/view.ts';
 import { firstGeneration, getUint64, namespaces } from '../statemachine/rows/keys.ts';
 import type { CheckpointGarbage, CheckpointManifest, CheckpointPart } from './manifests.ts';
@@ -38,11 +39,11 @@ export interface AgeRule {
 }
 
 /** Garbage may be deleted after this much shard time, which is long enough for every reader to finish. */
-export const checkpointGarbageMinAgeMs: number = 60 * 60_000;
+export const checkpointGarbageMinAgeMs: number = hourMs;
 
 /** The default ages, used unless `streams.eraseWithinMs` requires shorter ones. */
 export const defaultCheckpointAges: CheckpointAges = {
-  rewriteAfterMs: 24 * 60 * 60_000,
+  rewriteAfterMs: dayMs,
   garbageMinAgeMs: checkpointGarbageMinAgeMs,
 };
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 
 export interface ListedManifest {
   readonly name: string;
@@ -8,9 +9,9 @@ export interface ListedManifest {
 }
 
 const keepNewest = 16;
-const periodMs = 24 * 60 * 60_000;
+const periodMs = dayMs;
 /** Manifests younger than this are always kept, so that reads in progress can finish. */
-const minAgeMs = 60 * 60_000;
+const minAgeMs = hourMs;
 
 /** Returns the manifests to delete. The newest ones are kept, and the last one of each of `keptDays` days. */
 export function thinManifests(

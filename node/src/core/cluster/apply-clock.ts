@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records the cluster's time, begins and ends the retention hold, and corrects a time that is ahead (docs/spec/time.md).
+import { dayMs } from '@shortlink/common/durations.ts';
 import { shortHoldLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
@@ -11,9 +12,9 @@ import { holdMs, isFuture, isRetentionHeld, largeJumpMs, longestGapMs, timeOffse
 import type { ClusterClock } from './retention-hold.ts';
 
 /** A gap of up to a week does not restart a hold, or a cluster that is off every weekend could never complete one. */
-const shortGapMs = 7 * 24 * 3_600_000;
+const shortGapMs = 7 * dayMs;
 /** The least running time for which a hold continues after such a gap. */
-const afterShortGapMs = 24 * 3_600_000;
+const afterShortGapMs = dayMs;
 
 /** `nowMs` is the timestamp of the entry, which may be earlier than the meta group's time. */
 export function applyClockCommand(state: MetaState, map: ClusterMap, command: ClockCommand, nowMs: number): Outcome {

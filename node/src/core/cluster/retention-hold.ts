@@ -2,6 +2,7 @@
 // Decides whether data may be deleted because of its age. A cluster cannot distinguish a clock that has jumped ahead
 // from a long downtime, so it holds retention after both. The map records a recent time at which the cluster was
 // running. Every thread can therefore detect a jump on its own, even before the meta group has recorded the hold.
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 
 export interface Hold {
   /** The recorded time before the jump. */
@@ -26,13 +27,13 @@ export interface ClusterClock {
 type MapClock = { readonly clock?: ClusterClock | undefined } | undefined;
 
 /** A clock that is further than this ahead of the recorded time holds retention. */
-export const largeJumpMs: number = 24 * 3_600_000;
+export const largeJumpMs: number = dayMs;
 
 /** A hold ends after this much running time. */
-export const holdMs: number = 3 * 24 * 3_600_000;
+export const holdMs: number = 3 * dayMs;
 
 /** Each record changes the cluster map. A restart loses the running time since the last one. */
-export const recordEveryMs: Readonly<Record<'normal' | 'held', number>> = { normal: 6 * 3_600_000, held: 3_600_000 };
+export const recordEveryMs: Readonly<Record<'normal' | 'held', number>> = { normal: 6 * hourMs, held: hourMs };
 
 const skewMarginMs = 60_000;
 

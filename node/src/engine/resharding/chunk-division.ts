@@ -5,6 +5,7 @@
 // source has retired in the meantime. Once few remain, the source holds its hot rows, so that a last pass leaves
 // exactly those rows to copy. The chunk threads do the work, and the shards store all progress (docs/spec/splits.md).
 import { defined } from '@shortlink/common/assert.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { Resharding } from '../../core/cluster/cluster-map.ts';
 import { bytesOf } from '../../core/lifecycle/choose-merge.ts';
@@ -18,8 +19,8 @@ import { waitingGenerationsMax } from '../../core/lifecycle/when-to-seal.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { ShardState } from '../../core/statemachine/state/shard-state.ts';
 import type { EngineObserver } from '../contract/engine-observer.ts';
-import type { ShardCalls } from './shard-calls.ts';
 import { allAfterSettled, StepError } from './shard-calls.ts';
+import type { ShardCalls } from './shard-calls.ts';
 import type { TimeLimits } from './time-limits.ts';
 
 export interface ChunkDivisionOptions {
@@ -40,7 +41,7 @@ const lastPassMaxBytes = 8 * 1024 * 1024;
  * A hot tier above `hotMaxBytes` is uploaded before the last pass, because dividing rows costs much less than copying
  * them. This is only an optimization, so the number of uploads and the wait for each are limited.
  */
-export const upload = { hotMaxBytes: 16 * 1024 * 1024, attemptsMax: 2, waitMaxMs: 3 * 60_000 };
+export const upload = { hotMaxBytes: 16 * 1024 * 1024, attemptsMax: 2, waitMaxMs: 3 * minuteMs };
 /** The source does not hold more sealed generations than this, because it would reject writes until the switch. */
 const heldGenerationsMax = waitingGenerationsMax / 2;
 /** A backlog that outlasts the retirement of this many generations is being refilled, so waiting might never end. */

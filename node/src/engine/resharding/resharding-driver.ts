@@ -7,6 +7,7 @@
 // and two concurrent drivers are harmless. See docs/spec/splits.md.
 // Read `filler.ts` next for the copy through the logs, and `chunk-division.ts` for the chunks.
 import type { Clock } from '@shortlink/common/clock.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { minimumLevel } from '@shortlink/common/levels.ts';
 import { awaitedNodes } from '../../core/cluster/awaited-nodes.ts';
@@ -22,8 +23,8 @@ import { ChunkDivision } from './chunk-division.ts';
 import { cutObjection } from './cut-check.ts';
 import { Filler } from './filler.ts';
 import type { Round } from './filler.ts';
-import type { ShardCalls } from './shard-calls.ts';
 import { allAfterSettled, StepError } from './shard-calls.ts';
+import type { ShardCalls } from './shard-calls.ts';
 import { stalledMaxMs, TimeLimits } from './time-limits.ts';
 
 export interface ReshardingDriverOptions {
@@ -55,7 +56,7 @@ const closedMaxMs = 5000;
  * How long a replaced shard's replicas are kept. This exceeds any request's deadline, so that the shard can still
  * report whether it applied a write.
  */
-const defaultRetiredKeepMs = 2 * 60_000;
+const defaultRetiredKeepMs = 2 * minuteMs;
 
 /** This node's observations of one resharding. Times are monotonic. */
 interface Run {
@@ -196,7 +197,7 @@ export class ReshardingDriver {
   #overdue({ closedAtMs = Infinity, limits }: Run): string | undefined {
     const nowMs = this.#options.clock.monotonicMs();
     if (nowMs - closedAtMs > closedMaxMs) return `the switch took more than ${closedMaxMs / 1000} seconds`;
-    return limits.isStalled ? `no progress for ${stalledMaxMs / 60_000} minutes` : undefined;
+    return limits.isStalled ? `no progress for ${stalledMaxMs / minuteMs} minutes` : undefined;
   }
 
   /** Closes the source shards if little is left to copy, and throttles them if too much is. */

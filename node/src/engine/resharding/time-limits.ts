@@ -5,6 +5,7 @@
 // in time, so that neither a wrong clock nor an outage of the whole cluster discards hours of work. For the same
 // reason, both counts pause while the split or merge waits for a node that may still return.
 import type { Clock } from '@shortlink/common/clock.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ReshardingTimes } from '../../core/cluster/meta-commands.ts';
 
@@ -12,7 +13,7 @@ import type { ReshardingTimes } from '../../core/cluster/meta-commands.ts';
  * The resharding is abandoned if it makes no progress for this long, or if it is still catching up this long after the
  * scan finished.
  */
-export const stalledMaxMs = 5 * 60_000;
+export const stalledMaxMs: number = 5 * minuteMs;
 /** Stored durations are rounded up to this unit, so that even a brief leader adds to them. */
 const unitMs = 5000;
 

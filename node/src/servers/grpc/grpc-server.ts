@@ -9,6 +9,7 @@ import type { ConnectionInjector, ServerInterceptor } from '@grpc/grpc-js';
 import type { Scope } from '@shortlink/api/permissions.ts';
 import { defined } from '@shortlink/common/assert.ts';
 import type { HostPort } from '@shortlink/common/config/host-port.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { limits as sharedLimits } from '@shortlink/common/limits.ts';
 import type { BufferHolder } from '@shortlink/common/throttling/buffer-budget.ts';
 import { AdminService as AdminContract } from '@shortlink/proto/admin.ts';
@@ -131,7 +132,7 @@ export interface GrpcServerOptions {
 }
 
 /** Idle connections are closed after this time. Clients reconnect automatically. */
-const connectionIdleMs = 10 * 60_000;
+const connectionIdleMs = 10 * minuteMs;
 const keepaliveTimeMs = 30_000;
 const keepaliveTimeoutMs = 10_000;
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates, lists, expires and revokes API keys. Each key is one replicated record, changed by compare-and-set.
+import { dayMs, hourMs, minuteMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { isPersonName, mayNamePerson } from '@shortlink/common/people/owner-names.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
-import type { ApiKey, NewApiKey } from '../../core/access/stored-key.ts';
 import { isApiKey } from '../../core/access/stored-key.ts';
+import type { ApiKey, NewApiKey } from '../../core/access/stored-key.ts';
 import type { StoredUser } from '../../core/access/stored-user.ts';
 import { retentionNowMs } from '../../core/cluster/retention-hold.ts';
 import { callWithin, shortened } from '../../ports/deadline.ts';
@@ -31,10 +32,10 @@ export interface ApiKeyChanges {
   readonly requestsPerMinute?: number | null | undefined;
 }
 
-const revokedRetentionMs = 30 * 24 * 60 * 60_000;
-const lastUseResolutionMs = 60 * 60_000;
+const revokedRetentionMs = 30 * dayMs;
+const lastUseResolutionMs = hourMs;
 const lastUseTimeoutMs = 5000;
-const retryWindowMs = 10 * 60_000;
+const retryWindowMs = 10 * minuteMs;
 const maxRetries = 16;
 export const maxPersonalKeys = 20;
 

@@ -6,7 +6,7 @@
 // An acceptance stores the hash of a random retry key before it creates the session. If the node fails in between, or the
 // response is lost, only the browser that chose the key can repeat the request.
 import { defined } from '@shortlink/common/assert.ts';
-import { dayMs } from '@shortlink/common/durations.ts';
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { invitationIn } from '@shortlink/common/people/invitation-url.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
@@ -70,9 +70,9 @@ interface Attempt {
 const defaultDays = 7;
 const maxDays = 30;
 /** Allows for the clock of a client that asks for the maximum. */
-const clockSkewMs = 5 * 60_000;
-const deviceTtlMs = 10 * 60_000;
-const retryWindowMs = 5 * 60_000;
+const clockSkewMs = 5 * minuteMs;
+const deviceTtlMs = 10 * minuteMs;
+const retryWindowMs = 5 * minuteMs;
 const invitersMax = 20;
 
 /** All methods that take options throw ServiceError. */

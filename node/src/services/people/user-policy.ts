@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides a person's role from their groups, and when their keys are suspended.
+import { dayMs } from '@shortlink/common/durations.ts';
 import { roles } from '@shortlink/common/people/roles.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { bareIssuer } from '@shortlink/common/people/user-ids.ts';
@@ -55,7 +56,7 @@ export function foldedAscii(text: string): string {
 }
 
 export function keyGraceMs({ keyGraceDays }: UserPolicy): number {
-  return keyGraceDays * 24 * 60 * 60_000;
+  return keyGraceDays * dayMs;
 }
 
 export function isInDomains(email: string, domains: readonly string[]): boolean {

@@ -2,11 +2,12 @@
 // Stores people. Each single sign-on replaces the user's profile, and their role follows from their groups and this
 // node's options. An invited user has a stored role instead. A deleted or merged user leaves a tombstone.
 // A lookup by ID follows it to the user who absorbed it, and lists omit it.
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Role } from '@shortlink/common/people/roles.ts';
 import { bareIssuer } from '@shortlink/common/people/user-ids.ts';
-import type { Profile, StoredUser } from '../../core/access/stored-user.ts';
 import { isUser } from '../../core/access/stored-user.ts';
+import type { Profile, StoredUser } from '../../core/access/stored-user.ts';
 import { callWithin, shortened } from '../../ports/deadline.ts';
 import type { EventService } from '../admin/audit-log/events.ts';
 import { IndexedRecords } from '../records/indexed-records.ts';
@@ -51,7 +52,7 @@ type Person = Profile & Pick<User, 'invited' | 'isStandIn' | 'suspendedAtMs'>;
 /** Beyond this, reading all users takes fewer requests. */
 const pointReadsMax = 64;
 const authenticationTimeoutMs = 5000;
-const clockSkewMs = 5 * 60_000;
+const clockSkewMs = 5 * minuteMs;
 
 /** All methods that take options throw ServiceError. */
 export class Users {

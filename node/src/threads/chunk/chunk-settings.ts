@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the settings for uploads, merges, checkpoints and garbage collection from the `chunks.*` options.
+import { hourMs } from '@shortlink/common/durations.ts';
 import type { Config } from '../../config/options.ts';
 import { checkpointAgesWithin } from '../../core/backup/checkpoint-plan.ts';
 import { defaultChunkFormat as format } from '../../core/lifecycle/default-format.ts';
@@ -7,7 +8,7 @@ import type { ChunkWorkSettings } from '../../engine/cold/open-chunk-work.ts';
 
 const roundMs = 250;
 const idleMs = 1000;
-const sweepEveryMaxMs = 60 * 60_000;
+const sweepEveryMaxMs = hourMs;
 const mergeRetryAfterMs = 30_000;
 
 export function chunkWorkSettings({ chunks, streams, backup }: Config): ChunkWorkSettings {

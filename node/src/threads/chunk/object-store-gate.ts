@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holds back writes to the object store until it has passed a safety check and proved to be the cluster's store.
 import { leftoverTestObjects } from '@shortlink/common/admin/store-check-messages.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { Logger } from 'pino';
 import type { ChunkContext } from '../../engine/cold/base/chunk-context.ts';
 import { storeContents } from '../../engine/cold/maintenance/store-contents.ts';
@@ -22,7 +23,7 @@ export interface ObjectStoreGate {
 const callTimeoutMs = 15_000;
 const pauseMs = 5000;
 /** A check makes hundreds of requests, and a versioned bucket keeps its deleted test objects. */
-const backoffMaxMs = 10 * 60_000;
+const backoffMaxMs = 10 * minuteMs;
 const unsafeAdvice = 'run "shortlink object-store check", fix or replace the object store, and restart the node';
 /** The pause while the cluster is forming or its shards are starting. */
 const startingPauseMs = 500;

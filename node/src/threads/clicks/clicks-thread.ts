@@ -4,6 +4,7 @@
 // that API clients send.
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { problemIf } from '@shortlink/common/admin/health-states.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { clickStorage } from '../../adapters/clicks/click-storage.ts';
 import { dataDirPaths } from '../../adapters/system/data-dir.ts';
@@ -19,7 +20,6 @@ import { remainingMs } from '../../ports/deadline.ts';
 import type { CallOptions, Shards } from '../../ports/shards.ts';
 import { VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { MissRecorder } from '../../services/analytics/attention/record/miss-recorder.ts';
-import { dayMs } from '../../services/analytics/click-storage/click-series.ts';
 import { ClickFolder } from '../../services/analytics/clicks/fold/click-folder.ts';
 import { ClickIndex } from '../../services/analytics/clicks/index/click-index.ts';
 import { newClickReader } from '../../services/analytics/clicks/query/click-reader.ts';

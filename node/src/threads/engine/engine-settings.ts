@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives the engine's configuration from options such as `raft.*`, `ring.*` and `shards.*`, and the RocksDB
 // configuration from the `rocksdb.*` options.
+import { dayMs } from '@shortlink/common/durations.ts';
 import { newestLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { defaultRocksBudget } from '../../adapters/rocksdb/rocks-options.ts';
@@ -61,8 +62,8 @@ export function engineConfig(config: Config): EngineConfig {
     levelSoakMs: config.cluster.levelSoakMs,
     tickMs: raft.tickMs,
     unambiguousCodes: config.links.unambiguousCodes,
-    historyMs: config.links.historyDays * 24 * 3_600_000,
-    eventsKeepMs: config.events.keepDays * 24 * 3_600_000,
+    historyMs: config.links.historyDays * dayMs,
+    eventsKeepMs: config.events.keepDays * dayMs,
     stateHashIntervalEntries: config.stateHash.intervalEntries,
     slowTicks: ticks(slowIntervalMs),
     collectTicks: ticks(config.expiry.collectIntervalMs),

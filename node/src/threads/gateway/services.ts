@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { MessagePort } from 'node:worker_threads';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { hmacSha256 } from '../../adapters/hmac.ts';
 import { GuardedHttpSender } from '../../adapters/outbound/guarded-http-sender.ts';
 import { linkMatcher } from '../../adapters/search/link-matcher.ts';
@@ -216,7 +217,7 @@ export function newServices(config: Config, shares: EngineShares, ports: Service
   const timedDependencies = { ...dependencies, timers: systemTimers };
   const feeds = new ShardFeeds(timedDependencies);
   const streams = newStreamService(dependencies);
-  const events = new EventService(dependencies, config.events.keepDays * 24 * 3_600_000);
+  const events = new EventService(dependencies, config.events.keepDays * dayMs);
   const topics = new Topics(dependencies, streams);
   const groups = new ConsumerGroups(dependencies, topics, streams);
   const partsTools = {

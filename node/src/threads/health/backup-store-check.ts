@@ -3,6 +3,7 @@
 // The check is inconclusive if, for example, the credentials may not delete objects, and such backups are still usable.
 import { problemIf } from '@shortlink/common/admin/health-states.ts';
 import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { BackupError } from '../../engine/recovery/backup/jobs/backup-ports.ts';
 import type { StoreCheck } from '../../engine/recovery/backup/jobs/backup-ports.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -20,7 +21,7 @@ interface CheckTools {
 const timeoutMs = 15_000;
 const retryMinMs = 10_000;
 /** A versioned bucket keeps deleted test objects, so checks that write any become rare. */
-const retryMaxMs = 24 * 3_600_000;
+const retryMaxMs = dayMs;
 
 export class BackupStoreCheck implements StoreCheck {
   readonly #tools: CheckTools;

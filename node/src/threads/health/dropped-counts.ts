@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { MetricsHub } from '../../telemetry/metrics-hub.ts';
 import type { Probe } from './problem-reporter.ts';
 
-const recentMs = 5 * 60_000;
+const recentMs = 5 * minuteMs;
 const message =
   'clicks or additions to series were dropped, usually because clicks.queueBytes or counters.maxBytes was reached';
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Helpers that exercise services with a given configuration, for the tests in option-limits.rocksdb.test.ts.
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ManualClock } from '@shortlink/common/testing/manual-clock.ts';
 import { expect } from 'vitest';
 import { SqliteIndex } from '../../adapters/search/sqlite-index.ts';
@@ -9,7 +10,6 @@ import type { Config } from '../../config/options.ts';
 import { freshLink } from '../../core/links/rows/link.ts';
 import { newVisitMemory, VisitQueue } from '../../servers/redirect/visit-queue.ts';
 import { EventService } from '../../services/admin/audit-log/events.ts';
-import { dayMs } from '../../services/analytics/click-storage/click-series.ts';
 import { ClickFolder } from '../../services/analytics/clicks/fold/click-folder.ts';
 import { periodOf } from '../../services/analytics/clicks/read/click-period.ts';
 import { ClickRecorder } from '../../services/analytics/clicks/record/click-recorder.ts';
@@ -21,7 +21,7 @@ import { Sessions } from '../../services/people/sessions.ts';
 import { Users } from '../../services/people/users.ts';
 import { listRecords } from '../../services/records/records.ts';
 import { linkSeries } from '../../services/shared/link-series.ts';
-import { FakeShards, fakeDependencies } from '../../services/testing/fake-shards.ts';
+import { fakeDependencies, FakeShards } from '../../services/testing/fake-shards.ts';
 import { noMetrics } from '../../telemetry/sink.ts';
 
 const options = { deadlineMs: Infinity };

@@ -7,6 +7,7 @@ import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
 import { renderTable } from '@shortlink/common/cli/table.ts';
 import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { sizeText } from '@shortlink/common/text/size-text.ts';
 import { sleep } from '../../ports/abort.ts';
 import { ClusterError } from '../../ports/cluster-api.ts';
@@ -59,7 +60,7 @@ function jobCommand(connect: Connect, kind: BackupJobKind): Command {
     flags: {
       ...waitFlags,
       ...flags,
-      timeout: { ...kubeFlags.timeout, default: 3_600_000 },
+      timeout: { ...kubeFlags.timeout, default: hourMs },
     },
     run: async ({ flags: values, args: { name }, io }) => {
       const problem = name === undefined ? undefined : checkBackupName(name);

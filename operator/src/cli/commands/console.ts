@@ -2,6 +2,7 @@
 import { command } from '@shortlink/common/cli/command.ts';
 import type { Command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { ports, tlsPorts } from '../../desired/names.ts';
 import { KubeError } from '../../ports/kube-api.ts';
@@ -16,7 +17,7 @@ import { clusterArgument, kubeFlags } from '../session/flags.ts';
 import { withSession } from '../session/session.ts';
 import type { Connect, KubeTarget, Session } from '../session/session.ts';
 
-const forwardMs = 86_400_000;
+const forwardMs = dayMs;
 const checkEveryMs = 500;
 
 export const consoleCommand = (connect: Connect): Command =>

@@ -9,6 +9,7 @@ import {
   untilKept,
 } from '@shortlink/common/cli/keep-history.ts';
 import { waitFlags, waits } from '@shortlink/common/cli/wait-flags.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { findCluster } from '../cluster/find-cluster.ts';
 import { queryCluster } from '../cluster/query-cluster.ts';
 import { printResult } from '../output/print.ts';
@@ -28,7 +29,7 @@ export function keepHistoryCommand(connect: Connect): Command {
       ...clusterFlag,
       ...kubeFlags,
       ...outputFlags,
-      timeout: { ...kubeFlags.timeout, default: 3_600_000 },
+      timeout: { ...kubeFlags.timeout, default: hourMs },
     },
     run: async ({ flags, io }) => {
       await withSession(connect, flags, async (session, signal) => {

@@ -2,6 +2,7 @@
 import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { nodeContainer } from '../../desired/names.ts';
 import { KubeError } from '../../ports/kube-api.ts';
 import type { LogOptions } from '../../ports/pod-access.ts';
@@ -15,7 +16,7 @@ import { withSession } from '../session/session.ts';
 import type { Connect } from '../session/session.ts';
 
 const msPerSecond = 1000;
-const followMs = 86_400_000;
+const followMs = dayMs;
 
 export const logsCommand = (connect: Connect) =>
   command({

@@ -3,6 +3,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { sleep } from '../../ports/abort.ts';
 import { timeText } from '../../reconcile/kube/time-text.ts';
@@ -34,7 +35,7 @@ export const restartCommand = (connect: Connect) =>
     flags: {
       wait: { kind: 'bool', default: false, help: 'Wait until every pod has been replaced and is ready.' },
       // `--timeout` defaults to 60 s, which restarting a single pod can already take.
-      'wait-timeout': { ...kubeFlags.timeout, default: 3_600_000, help: 'Timeout for --wait.' },
+      'wait-timeout': { ...kubeFlags.timeout, default: hourMs, help: 'Timeout for --wait.' },
       ...kubeFlags,
       ...outputFlags,
     },

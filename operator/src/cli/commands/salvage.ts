@@ -5,6 +5,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress } from '@shortlink/common/cli/io.ts';
 import type { RawValues } from '@shortlink/common/config/options.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import { runSalvage } from '@shortlink/common/salvage/run-salvage.ts';
 import type { KnownCluster, Member, SalvageOptions } from '@shortlink/common/salvage/run-salvage.ts';
@@ -43,7 +44,7 @@ const flags = {
   },
   ...clusterFlag,
   ...kubeFlags,
-  timeout: { ...kubeFlags.timeout, default: 3_600_000 },
+  timeout: { ...kubeFlags.timeout, default: hourMs },
   ...outputFlags,
 } as const;
 

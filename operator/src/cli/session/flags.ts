@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The flags and arguments that commands share, such as `--namespace`, `--context`, `--timeout` and `--output`.
 import type { OptionTable } from '@shortlink/common/config/options.ts';
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 
 const outputs = ['text', 'json', 'yaml'] as const;
 export type Output = (typeof outputs)[number];
@@ -19,7 +20,7 @@ export const kubeFlags = {
     path: true,
     help: 'Path to the kubeconfig file. Defaults to KUBECONFIG, or ~/.kube/config.',
   },
-  timeout: { kind: 'durationMs', default: 60_000, min: 1, max: 86_400_000, help: 'Timeout for the entire command.' },
+  timeout: { kind: 'durationMs', default: minuteMs, min: 1, max: dayMs, help: 'Timeout for the entire command.' },
 } as const satisfies OptionTable;
 
 export const allNamespacesFlag = {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { KeyedCertificate, Pki, Validity } from '@shortlink/common/admin/pki.ts';
 import { assert } from '@shortlink/common/assert.ts';
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import { authoritySecret, certificateOwner, nodesTlsSecret } from '../../desired/certificate-secrets.ts';
 import type { ClusterInput } from '../../desired/cluster-input.ts';
 import type { Secret } from '../../desired/configuration.ts';
@@ -15,8 +16,8 @@ import { timeText } from '../kube/time-text.ts';
 import { secretText } from './secret-states.ts';
 
 /** Certificates are backdated by this much, because node clocks may be behind. */
-const backdateMs = 10 * 60_000;
-const authorityMinMs = 10 * 365 * 24 * 3_600_000;
+const backdateMs = 10 * minuteMs;
+const authorityMinMs = 10 * 365 * dayMs;
 
 /** The cluster that needs a certificate, and the existing Secrets. */
 export interface CertificateContext {

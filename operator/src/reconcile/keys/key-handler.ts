@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Handles ShortLinkAPIKey resources. It checks that the cluster allows the namespace and the role, syncs the key through a
 // ready node, and revokes keys that are no longer declared or allowed.
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { ShortLinkAPIKey } from '../../crd/shortlink-api-key.gen.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import type { Digest } from '../../ports/digest.ts';
@@ -20,7 +21,7 @@ import type { KeyOutcome } from './key-status.ts';
 import { sweepKeys } from './sweep-keys.ts';
 import { syncKey } from './sync-key.ts';
 
-const sweepIntervalMs = 10 * 60_000;
+const sweepIntervalMs = 10 * minuteMs;
 
 export const keyKind: ResourceKind = {
   name: 'shortlinkapikey',

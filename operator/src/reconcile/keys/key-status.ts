@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { Outcome } from '../resources/resource-kind.ts';
 
 /**
@@ -9,8 +10,8 @@ export const recheckMs = {
   Synced: 60_000,
   SecretConflict: 60_000,
   SecretRejected: 60_000,
-  NamespaceNotAllowed: 10 * 60_000,
-  RoleNotAllowed: 10 * 60_000,
+  NamespaceNotAllowed: 10 * minuteMs,
+  RoleNotAllowed: 10 * minuteMs,
   ClusterUnavailable: 5000,
 } as const;
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Clock } from '@shortlink/common/clock.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import type { KubeApi, KubeObject, ObjectKey, Resource } from '../../ports/kube-api.ts';
 import { keyOfObject, keyText } from '../../ports/resource-key.ts';
 
@@ -9,7 +10,7 @@ import { keyOfObject, keyText } from '../../ports/resource-key.ts';
  */
 const freshMs = 45_000;
 /** How long an obsolete object counts as gone. Only a restore of the namespace would bring it back unnoticed. */
-const goneMs = 60 * 60_000;
+const goneMs = hourMs;
 const maxObjects = 10_000;
 
 interface Seen {

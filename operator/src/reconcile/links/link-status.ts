@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
 import { objectNames } from '../../desired/names.ts';
@@ -6,12 +7,12 @@ import type { Outcome } from '../resources/resource-kind.ts';
 
 /** The reasons of the Ready condition, each with the delay before the link is checked again. */
 export const recheckMs = {
-  Synced: 10 * 60_000,
+  Synced: 10 * minuteMs,
   Conflict: 60_000,
   CodeGone: 60_000,
   Blocked: 60_000,
   Invalid: 60_000,
-  NamespaceNotAllowed: 10 * 60_000,
+  NamespaceNotAllowed: 10 * minuteMs,
   ClusterUnavailable: 5000,
 } as const;
 

@@ -3,6 +3,7 @@
 // stays the same for ten minutes, the rollout is blocked, whatever the cause. The record includes the amount of data that
 // has yet to move, so a slow drain keeps changing it, and a stuck drain does not.
 import { defined } from '@shortlink/common/assert.ts';
+import { hourMs, minuteMs } from '@shortlink/common/durations.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { durationMs } from '../../crd/duration.ts';
 import { replicasOf } from '../../crd/replicas.ts';
@@ -18,9 +19,9 @@ import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Long enough for an autoscaler to add a machine. It is also the default progress deadline of a Deployment. */
-const blockedAfterMs = 10 * 60_000;
+const blockedAfterMs = 10 * minuteMs;
 /** Long enough to send a snapshot of 200 GiB at the default rate limit. */
-const replicaCopyMs = 60 * 60_000;
+const replicaCopyMs = hourMs;
 /** The maximum length of `status.rollout.cause`. */
 const maxCauseLength = 256;
 

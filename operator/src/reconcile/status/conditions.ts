@@ -2,6 +2,7 @@
 // Computes a cluster's conditions, such as Ready, Degraded and Progressing, with their reasons and messages.
 import { behindGenerations } from '@shortlink/common/admin/health-states.ts';
 import { shardName } from '@shortlink/common/admin/shard-name.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { replicasOf } from '../../crd/replicas.ts';
 import type {
@@ -37,7 +38,7 @@ import { sentence } from './sentence.ts';
 import { verdict } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-const lateMs = 60 * 60_000;
+const lateMs = hourMs;
 
 /** The facts from which the conditions are derived. */
 export interface Situation {

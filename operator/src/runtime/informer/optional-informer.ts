@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { abortReason, sleep } from '../../ports/abort.ts';
 import type { KubeDiscovery } from '../../ports/discovery.ts';
 import type { KubeObject, ObjectKey, Resource } from '../../ports/kube-api.ts';
@@ -7,7 +8,7 @@ import type { IndexName } from './indexes.ts';
 import { Informer } from './informer.ts';
 import type { InformerOptions } from './informer.ts';
 
-const defaultDiscoveryIntervalMs = 5 * 60_000;
+const defaultDiscoveryIntervalMs = 5 * minuteMs;
 const afterFailureMs = 30_000;
 /** The maximum time before `settled` resolves. */
 const settleMs = 10_000;

@@ -8,6 +8,7 @@ import { command } from '@shortlink/common/cli/command.ts';
 import { CliError } from '@shortlink/common/cli/exit-codes.ts';
 import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { readSmallFile } from '@shortlink/common/config/read-small-file.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { decodeText } from '@shortlink/common/text/decode-text.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import { clientOf } from '../../client/api-client.ts';
@@ -138,7 +139,7 @@ const rotate = command({
   flags: {
     overlap: {
       kind: 'durationMs',
-      default: 86_400_000,
+      default: dayMs,
       min: 0,
       max: webhookLimits.maxOverlapSeconds * 1000,
       help: 'How long requests are also signed with the previous secret.',

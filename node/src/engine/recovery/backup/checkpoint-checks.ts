@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
-import { verifyPart, readDocumentOrError } from './damage.ts';
+import { readDocumentOrError, verifyPart } from './damage.ts';
 import { Recurrence } from './recurrence.ts';
 import type { Published, ShardCheckpoints } from './shard-checkpoints.ts';
 import type { ShardManifests } from './shard-manifests.ts';
@@ -14,7 +15,7 @@ interface Check {
   readonly failures?: number;
 }
 
-const everyMs = 24 * 60 * 60_000;
+const everyMs = dayMs;
 /**
  * After this many failed reads, a checkpoint object is replaced as if it were damaged, because a restore could not read
  * it either.

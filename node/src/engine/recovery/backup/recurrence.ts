@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { Clock } from '../../../ports/clock.ts';
 
 /**
  * The delay after a failure. The same delay applies at the start of a term, so that repeated elections do not trigger
  * the maintenance work each time.
  */
-const pauseMs = 5 * 60_000;
+const pauseMs = 5 * minuteMs;
 
 /**
  * Schedules low-priority backup maintenance: shortly after this node becomes the leader, and periodically from then on.

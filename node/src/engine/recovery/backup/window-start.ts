@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { hourMs } from '@shortlink/common/durations.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import type { ChunkContext } from '../../cold/base/chunk-context.ts';
@@ -8,7 +9,7 @@ import { restorableSinceMs } from './restorable-range.ts';
  * Finding the start of the retention window requires listing every checkpoint. Once the start time is known, it simply
  * advances with the clock, so it is rarely refreshed.
  */
-const refreshMs = { known: 60 * 60_000, unknown: 2000 };
+const refreshMs = { known: hourMs, unknown: 2000 };
 
 /** Caches the start of the retention window, for status requests. */
 export class WindowStart {

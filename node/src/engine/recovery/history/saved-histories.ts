@@ -2,6 +2,7 @@
 // Keeps the last state of a discarded history restorable for the retention window (M-I22). The running history needs
 // its object names, so the state is copied under a cluster ID of its own, which is marked as superseded.
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { rebuiltOf } from '../../../core/backup/backup-heads.ts';
@@ -32,7 +33,7 @@ import { hasManifest } from '../backup/find-clusters.ts';
 import { readBackup } from '../restore/read-backup.ts';
 
 const call = { timeoutMs: 20_000 };
-const sweepEveryMs = 60 * 60_000;
+const sweepEveryMs = hourMs;
 /** How many timelines of a replaced cluster are tried. Each `keep-history` adds one. */
 const timelinesMax = 1000;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { utf8 } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { unknownCodesId, utcDayOf } from '../../../services/analytics/attention/storage/attention-records.ts';
-import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
 import { changeRecords } from '../../../services/records/record-batches.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { startAttention } from '../../testing/attention-fixture.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { connect } from '@shortlink/client';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import type { RecordKind } from '../../../core/statemachine/rows/record-row.ts';
-import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
 import { sweepOldClicks } from '../../../services/analytics/clicks/fold/sweep-old-clicks.ts';
 import { listRecords } from '../../../services/records/records.ts';
 import type { ServiceDependencies } from '../../../services/shared/dependencies.ts';

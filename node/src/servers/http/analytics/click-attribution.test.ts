@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import type { Api } from '@shortlink/client';
+import { dayMs } from '@shortlink/common/durations.ts';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { partitionOf } from '../../../core/links/clicks/rows/click-records.ts';
-import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
 import { ruleIdOf } from '../../../services/analytics/click-storage/combinations.ts';
 import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
 import { sharesOf } from '../../../services/analytics/clicks/read/shares.ts';

@@ -2,6 +2,7 @@
 // Renders an export of click statistics as one page of JSON, or as a file with all pages.
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
 import type { ClickService, ExportQuery } from '../../../services/analytics/clicks/clicks.ts';
 import { exportText } from '../../../services/analytics/clicks/export/click-csv.ts';
@@ -133,7 +134,7 @@ function combinationJson({ link, startMs, lengthMs, kind, isScan, omitted, count
     externalId: link.fields?.externalId,
     deleted: isDeleted(link),
     start: formatTimestamp(startMs),
-    minutes: lengthMs / 60_000,
+    minutes: lengthMs / minuteMs,
     kind: kind === 'person' ? ('click' as const) : kind,
     ...Object.fromEntries(Object.entries(details).filter(([, value]) => value !== '')),
     scan: isScan,

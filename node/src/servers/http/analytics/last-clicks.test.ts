@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import type { Api } from '@shortlink/client';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { SqliteIndex } from '../../../adapters/search/sqlite-index.ts';
 import { runCli } from '../../../cli/testing/fake-io.ts';
 import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
 import { unusedLinks } from '../../../services/analytics/attention/unused-links.ts';
-import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
 import { StoredClicks } from '../../../services/analytics/click-storage/stored-clicks.ts';
 import { foldPartitions } from '../../../services/analytics/clicks/fold/fold-partitions.ts';
 import { sweepOldClicks } from '../../../services/analytics/clicks/fold/sweep-old-clicks.ts';

@@ -2,6 +2,7 @@
 // A time-limited signature of YOURLS is the hash of a timestamp and a key. Verifying it needs the key itself, so such keys
 // are listed in `auth.yourlsSignaturesFile`. The file grants nothing: the matching key is then authenticated as usual.
 import { hash, timingSafeEqual } from 'node:crypto';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 
 /** The default of YOURLS_NONCE_LIFE. */
@@ -35,7 +36,7 @@ export function parseSignatures(text: string): readonly string[] {
 export function keyOfSignature(keys: readonly string[], signature: string, timestamp: string, nowMs: number): string {
   // Accepting only a number also rules out length extension of the order "key, timestamp".
   const ageMs = /^\d{1,12}(?:\.\d{1,20})?$/.test(timestamp) ? nowMs - Number(timestamp) * 1000 : Infinity;
-  if (Math.abs(ageMs) >= lifetimeHours * 3_600_000)
+  if (Math.abs(ageMs) >= lifetimeHours * hourMs)
     throw new ServiceError(
       'forbidden',
       `the timestamp of a time-limited signature must be a Unix time in seconds, within ${lifetimeHours} hours of the server's clock`,

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { changedLinks } from '../../../core/links/changed-links.ts';
 import { additionOf } from '../../../core/statemachine/commands/additions.ts';
 import { encodeEntry } from '../../../core/statemachine/entry-codec.ts';
-import { dayMs } from '../../../services/analytics/click-storage/click-series.ts';
 import type { CountedLink } from '../../../services/analytics/click-storage/click-series.ts';
 import { dateOf, storeDailySums } from '../../../services/analytics/clicks/testing/recorded-daily-sums.ts';
 import { newLinksService } from '../../../services/links/links.ts';
@@ -15,7 +15,7 @@ import { noDedup } from '../../../services/shared/idempotency-keys.ts';
 import { linkSeries } from '../../../services/shared/link-series.ts';
 import { fakeDependencies } from '../../../services/testing/fake-shards.ts';
 import { adminToken, startApi } from '../../testing/api-fixture.ts';
-import type { ApiResponse, ApiFixture } from '../../testing/api-fixture.ts';
+import type { ApiFixture, ApiResponse } from '../../testing/api-fixture.ts';
 
 const url = 'https://example.org/secret';
 const options = { deadlineMs: Infinity, consistency: 'linearizable' } as const;

@@ -5,6 +5,7 @@ import type { EventType } from '@shortlink/common/admin/audit-events.ts';
 import { defaultWebhookTypes, webhookLimits } from '@shortlink/common/admin/webhooks.ts';
 import type { PauseReason } from '@shortlink/common/admin/webhooks.ts';
 import { toHex } from '@shortlink/common/bytes.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import type { Attempt, Webhook } from '../../../core/access/stored-webhook.ts';
 import { remainingMs, shortened } from '../../../ports/deadline.ts';
@@ -17,7 +18,7 @@ import { checkAuthorization, checkReceiver } from './receiver-checks.ts';
 import { lagMsOf, readPage } from './webhook-backlog.ts';
 import { attemptTimeoutMs, secretOf, sendMessage, testNotice } from './webhook-messages.ts';
 import type { WebhookTools } from './webhook-messages.ts';
-import { WebhookRecords, backoffOf, isSuccess, overlapOf, retryAtMsOf } from './webhook-records.ts';
+import { backoffOf, isSuccess, overlapOf, retryAtMsOf, WebhookRecords } from './webhook-records.ts';
 import type { Skipped } from './webhook-records.ts';
 import { warningsOf } from './webhook-warnings.ts';
 
@@ -65,7 +66,7 @@ export interface WebhookStatus extends Pick<
 
 const keyBytes = 32;
 /** How long a retried create or rotation returns the secret again. */
-const retryWindowMs = 10 * 60_000;
+const retryWindowMs = 10 * minuteMs;
 /** The rest of a test request's time is for reading and writing the webhook. */
 const testTimeShare = 0.8;
 /** The share of a request's time for each step that it can do without. */

@@ -3,6 +3,7 @@
 // is not stored. Each request derives it from the recorded misses and link checks, and the current state of the links.
 import { attentionDays } from '@shortlink/common/analytics/attention.ts';
 import type { AttentionKind } from '@shortlink/common/analytics/attention.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import { defaultDomain } from '@shortlink/common/links/domains.ts';
@@ -21,7 +22,7 @@ import type { RecordChange } from '../../records/record-batches.ts';
 import type { WriteOptions } from '../../shared/dependencies.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { foreignLink, notFound } from '../../shared/result-errors.ts';
-import { dayMs, firstKeptDay } from '../click-storage/click-series.ts';
+import { firstKeptDay } from '../click-storage/click-series.ts';
 import type { Days } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
 import { daysOf } from '../clicks/query/sum-query.ts';

@@ -2,11 +2,11 @@
 // A dismissal hides an entry for everyone. It holds a digest of the link's state, so a different problem reappears.
 import { attentionDays } from '@shortlink/common/analytics/attention.ts';
 import { equalBytes, toHex, utf8 } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { changeRecords, getRecords } from '../../records/record-batches.ts';
 import type { ServiceDependencies } from '../../shared/dependencies.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import type { Entry } from './context.ts';
 import { entryId } from './storage/attention-records.ts';
 

@@ -2,6 +2,7 @@
 // Finds the links that need attention. Flags and the search index only name candidates. Each is then judged by its
 // current state, so an entry disappears as soon as its link is fixed, by whatever means.
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { destinationsOf } from '@shortlink/common/links/link-destinations.ts';
@@ -12,15 +13,14 @@ import { listRecords } from '../../records/records.ts';
 import { linearizable } from '../../shared/dependencies.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import type { Days } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
 import { periodOf } from '../clicks/read/click-period.ts';
 import type { AttentionContext, Entries, Entry } from './context.ts';
 import { withoutDismissed } from './dismissals.ts';
 import { codeOfEntryId, deadUrlIds, entryId } from './storage/attention-records.ts';
-import type { TurnedAway } from './turned-away.ts';
 import { isTurnedAway, readMisses } from './turned-away.ts';
+import type { TurnedAway } from './turned-away.ts';
 
 const flagsMax = 10_000;
 const flagsPerRead = 1000;

@@ -2,12 +2,12 @@
 // Selects the entries that someone should act on. A task concerns a link and belongs to its owner. Unknown codes that
 // resemble no link have no owner, and are listed separately.
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { originalCreationMs } from '@shortlink/common/links/link-origin.ts';
 import { unownedCreatorId } from '@shortlink/common/links/link-status.ts';
 import type { CallOptions } from '../../../ports/shards.ts';
 import { anonymousCreatorId } from '../../links/fields/link-fields.ts';
 import type { LinkState } from '../../links/search/read-links.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import type { Days } from '../click-storage/click-series.ts';
 import type { Entries, Entry, TaskContext } from './context.ts';
 import { expiryNoticeMs, linkEntries } from './link-entries.ts';

@@ -2,6 +2,7 @@
 // Reads how many visitors links have turned away, and how often they have shown their forms.
 import type { TurnAwayReason } from '@shortlink/common/analytics/attention.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { RecordEntry } from '../../../core/statemachine/reads/base/reads.ts';
 import { bucketKey, bucketStartOf, decodeBucket } from '../../../core/statemachine/rows/series-row.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
@@ -9,7 +10,6 @@ import { linearizable } from '../../shared/dependencies.ts';
 import { currentMap, retryMoved, shardOfCode } from '../../shared/find-shard.ts';
 import { turnedAwaySeries } from '../../shared/link-series.ts';
 import type { SeriesLink } from '../../shared/link-series.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import type { Days } from '../click-storage/click-series.ts';
 import { StoredClicks } from '../click-storage/stored-clicks.ts';
 import type { KeyRange } from '../click-storage/stored-clicks.ts';

@@ -2,11 +2,11 @@
 // Decides when an unreachable destination counts as dead. One failure may be a short outage, and the machine that runs a
 // link check keeps no state, so the cluster stores since when each destination has failed in every check.
 import { attentionDays } from '@shortlink/common/analytics/attention.ts';
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { knownCode } from '../../links/fields/link-codes.ts';
 import type { SearchOptions } from '../../links/search/search.ts';
 import { changeRecords, getRecords } from '../../records/record-batches.ts';
 import type { RecordChange } from '../../records/record-batches.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
 import type { AttentionContext } from './context.ts';
 import { deadUrlIds, entryId, outageRecords, outagesId } from './storage/attention-records.ts';
@@ -17,7 +17,7 @@ export interface UnreachableLink {
 }
 
 /** A retried request, or a check that is repeated at once, is no second observation. */
-const outageMinMs = 3_600_000;
+const outageMinMs = hourMs;
 /** Bounds the flag of a link whose destinations keep changing. */
 const deadUrlsMax = 100;
 

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names the click series: each link, each creator and the cluster have one.
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { LinkIdentity } from '../../../core/links/reads/resolution.ts';
 import { internalSeries, overviewQualifiers } from '../../../core/statemachine/rows/series-row.ts';
 import type { Sums } from '../../../core/statemachine/rows/series-row.ts';
 import type { Visitor } from '../visitors/visitors.ts';
-
-export const hourMs = 3_600_000;
-export const dayMs = 24 * hourMs;
 
 /** The persisted names of the totals in a series head. */
 export const kindSums = { person: 'n', bot: 'bots', preview: 'previews', fallback: 'fallbacks' } as const;

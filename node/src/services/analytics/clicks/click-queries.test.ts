@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs } from '@shortlink/common/durations.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { linkSeries } from '../../shared/link-series.ts';
-import { dayMs, overviewSeries } from '../click-storage/click-series.ts';
+import { overviewSeries } from '../click-storage/click-series.ts';
 import { ruleIdOf, ruleName } from '../click-storage/combinations.ts';
 import { periodOf } from './read/click-period.ts';
 import { LocalDays } from './read/local-days.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { addBlock, decodeClickRow } from '../../../core/links/clicks/rows/click-cells.ts';
@@ -13,7 +14,7 @@ import { linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { fakeDependencies } from '../../testing/fake-shards.ts';
 import type { FakeShards } from '../../testing/fake-shards.ts';
-import { dayMs, hourMs, overviewSeries } from '../click-storage/click-series.ts';
+import { overviewSeries } from '../click-storage/click-series.ts';
 import { eraseClicks } from '../click-storage/erase-clicks.ts';
 import { StoredClicks } from '../click-storage/stored-clicks.ts';
 import type { Visitor } from '../visitors/visitors.ts';

@@ -2,6 +2,7 @@
 // @module-tag integration
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { hmacSha256 } from '../../../adapters/hmac.ts';
@@ -13,7 +14,6 @@ import { newLinksService } from '../../links/links.ts';
 import { readLinks } from '../../links/search/read-links.ts';
 import { fakeDependencies } from '../../testing/fake-shards.ts';
 import { memorySearch } from '../../testing/memory-search.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
 import { SharedReports } from '../shared-reports/shared-reports.ts';
 import { ClickService } from './clicks.ts';

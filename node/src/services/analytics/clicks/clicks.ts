@@ -3,6 +3,7 @@
 import { caveatTexts } from '@shortlink/common/analytics/click-caveats.ts';
 import type { Caveat } from '@shortlink/common/analytics/click-caveats.ts';
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { importedClicks } from '@shortlink/common/links/link-origin.ts';
 import type { Link } from '../../../core/links/rows/link.ts';
@@ -14,7 +15,7 @@ import { linearizable } from '../../shared/dependencies.ts';
 import type { MutationOptions, ServiceDependencies } from '../../shared/dependencies.ts';
 import { linkSeries } from '../../shared/link-series.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
-import { dayMs, firstKeptDay, overviewSeries } from '../click-storage/click-series.ts';
+import { firstKeptDay, overviewSeries } from '../click-storage/click-series.ts';
 import type { KindCounts, Visits } from '../click-storage/click-series.ts';
 import { omitted, ruleIdOf } from '../click-storage/combinations.ts';
 import { withFormerUrls } from '../click-storage/former-urls.ts';

@@ -2,6 +2,7 @@
 // @module-tag integration
 // Generates histories of links and visits, and compares whole reports from the click index with those from the rows.
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { seededRandom } from '@shortlink/common/seeded-random.ts';
 import { expect, test } from 'vitest';
 import { allPartitions } from '../../../core/links/clicks/rows/click-records.ts';
@@ -15,7 +16,6 @@ import type { ServiceDependencies } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { asServiceError } from '../../shared/result-errors.ts';
 import { memorySearch } from '../../testing/memory-search.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
 import { ClickService } from './clicks.ts';
 import type { ClickQuery, ClickStats } from './clicks.ts';
@@ -25,8 +25,8 @@ import type { IndexTools } from './index/click-index.ts';
 import { newClickReader } from './query/click-reader.ts';
 import type { ClickReader } from './query/click-reader.ts';
 import { clickCluster, options, recordVisits } from './testing/click-cluster.ts';
-import type { RecordedDays } from './testing/recorded-daily-sums.ts';
 import { storeDailySums } from './testing/recorded-daily-sums.ts';
+import type { RecordedDays } from './testing/recorded-daily-sums.ts';
 import { TestIndex } from './testing/test-index.ts';
 
 const policy = { destinations: { schemes: new Set(['https']), ownHosts: new Set<string>() }, codeLength: 8 };

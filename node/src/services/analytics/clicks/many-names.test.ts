@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
 // Each link of a campaign can have its own destination, rule and referrer. The click index keeps none of them in memory.
+import { dayMs } from '@shortlink/common/durations.ts';
 import { expect, test, vi } from 'vitest';
 import { newLinksService } from '../../links/links.ts';
 import { readLinks } from '../../links/search/read-links.ts';
 import { memorySearch } from '../../testing/memory-search.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import { ruleIdOf } from '../click-storage/combinations.ts';
 import { ClickService } from './clicks.ts';
 import type { ClickQuery } from './clicks.ts';

@@ -2,6 +2,7 @@
 // @module-tag integration
 // A small selection takes its visited links from the click index, and reads only the others from their shards.
 import { existsSync } from 'node:fs';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { expect, test, vi } from 'vitest';
 import { callWithin } from '../../../ports/deadline.ts';
 import { noMetrics } from '../../../telemetry/sink.ts';
@@ -9,7 +10,6 @@ import { newImportExportService } from '../../links/import-export/import-export.
 import { newLinksService } from '../../links/links.ts';
 import { readLinks } from '../../links/search/read-links.ts';
 import { memorySearch } from '../../testing/memory-search.ts';
-import { dayMs } from '../click-storage/click-series.ts';
 import { ClickService } from './clicks.ts';
 import type { ClickQuery } from './clicks.ts';
 import type { IndexTools } from './index/click-index.ts';

@@ -4,6 +4,7 @@
 // Each shard has at most one numbered batch in flight. That batch is retried unchanged until it is acknowledged, and
 // the shard ignores batch numbers that it has already applied, so every addition counts exactly once.
 import { toHex } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ClusterMap } from '../../../core/cluster/cluster-map.ts';
@@ -53,7 +54,7 @@ const writeTimeoutMs = 10_000;
  * A batch older than this is dropped instead of retried. The shard may have applied it and since discarded the
  * deduplication record, so a retry could count it twice.
  */
-const batchMaxAgeMs = writerTtlMs - 86_400_000;
+const batchMaxAgeMs = writerTtlMs - dayMs;
 
 export class BatchBuffer<Added extends Addition, Item extends PendingItem<Added>> {
   readonly #format: BatchFormat<Added, Item>;

@@ -4,6 +4,7 @@
 // is pending, it sends a bookmark (the `mark` event), at which the client's copy is exact. Tokens hold a log index per
 // shard, so a client can resume on any node. Rows are read only when the client is ready, so a slow client skips
 // intermediate states instead of building a queue. See docs/spec/watches.md.
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { CancelTimer } from '../../../ports/clock.ts';
 import type { Random } from '../../../ports/random.ts';
@@ -45,7 +46,7 @@ interface Pause {
 /** The interval between bookmarks on an idle watch. */
 export const bookmarkIntervalMs = 5000;
 /** A client that reads nothing for this long is disconnected. */
-export const stuckAfterMs = 10 * 60_000;
+export const stuckAfterMs: number = 10 * minuteMs;
 /** After this long without a bookmark, the client should fail over to another node. */
 const bookmarkMaxPauseMs = 15_000;
 /**

@@ -4,6 +4,7 @@
 //
 // A row of an export identifies its link by the creation time, and its version by the modification time. For any other
 // row, the link's import mark shows whether it has been edited since its last import.
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import { importMarks, isUneditedImport, wasImported } from '@shortlink/common/links/import-mark.ts';
 import { originalCreationMs, originalUpdateMs } from '@shortlink/common/links/link-origin.ts';
 import type { DeadReason, Link } from '../../../core/links/rows/link.ts';
@@ -17,7 +18,7 @@ export interface LocalEdit {
 }
 
 /** A spreadsheet may have rounded a time to a day, a minute or a second. */
-const precisionsMs = [86_400_000, 60_000, 1000];
+const precisionsMs = [dayMs, minuteMs, 1000];
 
 /**
  * Returns why the row describes another link, which no update may write over this one. Another creation time alone is

@@ -5,6 +5,7 @@
 // harmless. The same node erases what discarded links leave behind (`discarded-links.ts`).
 import { assert } from '@shortlink/common/assert.ts';
 import { compareBytes, emptyBytes, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { minimumLevel } from '@shortlink/common/levels.ts';
 import { limits } from '@shortlink/common/limits.ts';
@@ -44,11 +45,11 @@ const pagesPerSave = 20;
 const commandsPerProposal = 8;
 const roundIntervalMs = 5000;
 const coldExpiryIntervalMs = 60_000;
-const sweepIntervalMs = 3_600_000;
+const sweepIntervalMs = hourMs;
 const firstErasureMs = 600_000;
 /** Gives webhooks time to deliver the events of a link that is discarded as soon as it is deleted. */
-const erasureMinAgeMs = 3_600_000;
-const destinationScanIntervalMs = 24 * 3_600_000;
+const erasureMinAgeMs = hourMs;
+const destinationScanIntervalMs = dayMs;
 const timeoutMs = 30_000;
 
 export class ExpiryJanitor {

@@ -4,6 +4,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import { commandCodec, field } from '../../rows/fields.ts';
 import type { ValueOf } from '../../rows/fields.ts';
@@ -52,7 +53,7 @@ const onceCodec = commandCodec('addCountsOnce', {
  * How long a shard remembers a writer's last batch. The idempotency window would be too short, because a network
  * partition can last far longer.
  */
-export const writerTtlMs = 30 * 86_400_000;
+export const writerTtlMs: number = 30 * dayMs;
 const writerMaxBytes = 64;
 
 export const addCounts: CommandSpec<AddCounts> = {

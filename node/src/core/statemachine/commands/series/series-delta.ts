@@ -3,6 +3,7 @@
 import { defined } from '@shortlink/common/assert.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { addSums } from '../../rows/add-sums.ts';
 import { firstProblem } from '../../rows/fields.ts';
 import {
@@ -35,7 +36,7 @@ export interface SeriesDelta {
 }
 
 /** The maximum retention, 100 years. It ensures that expiry times are safe integers. */
-export const retentionMaxMs = 36_525 * 86_400_000;
+export const retentionMaxMs: number = 36_525 * dayMs;
 const capsMax = 8;
 const capPrefixMaxLength = 16;
 

@@ -2,6 +2,7 @@
 // Makes every shard take a checkpoint that includes all acknowledged writes, and returns the documents for a backup to
 // copy.
 import { assert } from '@shortlink/common/assert.ts';
+import { minuteMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { BackedUpShard } from '../../../../core/backup/backup-contents.ts';
@@ -16,7 +17,7 @@ import type { JobRun } from './backup-ports.ts';
 const readTimeoutMs = 10_000;
 const pollMs = { first: 200, max: 5000 };
 /** A full checkpoint of a large shard takes minutes. */
-const waitMaxMs = 30 * 60_000;
+const waitMaxMs = 30 * minuteMs;
 
 /** @throws BackupError, ObjectStoreError, or ServiceError if the job should be restarted. */
 export async function backupSource(

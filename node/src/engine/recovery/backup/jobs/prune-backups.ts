@@ -2,6 +2,7 @@
 // Deletes backups, and then the objects that no remaining backup references. A cluster expires the backups of its own
 // history, and all but the newest of each cluster that it has replaced (M-I20).
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { ClusterId } from '@shortlink/common/ids.ts';
 import { objectsOf } from '../../../../core/backup/backup-contents.ts';
 import { isDoubtful } from '../../../../core/backup/backup-evidence.ts';
@@ -35,7 +36,7 @@ interface OwnBackup extends BackupPosition {
 const timeoutMs = 30_000;
 /** The number of deletions between checks that this node still owns the job. */
 const batchSize = 50;
-const staleUploadMs = 24 * 60 * 60_000;
+const staleUploadMs = dayMs;
 
 /**
  * Deletes the manifest of the job's backup. If this cluster created the backup, `pruneBackups` deletes the backup's

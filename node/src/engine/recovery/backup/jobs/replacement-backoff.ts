@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 
 const firstDelayMs = 60_000;
-const resetAfterMs = 24 * 3_600_000;
+const resetAfterMs = dayMs;
 
 /** Delays repeated replacements of a doubtful backup. Each reads all data, and some faults affect every new backup. */
 export class ReplacementBackoff {

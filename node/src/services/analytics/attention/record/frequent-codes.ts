@@ -2,8 +2,8 @@
 // Finds the frequent codes in a stream of unknown ones, in bounded memory. When the table is full, it drops its less
 // requested half. A new code therefore has at least half a table's worth of requests in which to be repeated.
 import { fitsUtf8 } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 
 export interface TrackedCode {
   readonly code: string;

@@ -3,6 +3,7 @@
 // writes does not depend on the number of requests. What a round cannot store waits for the next one.
 import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { defaultDomain, splitCode } from '@shortlink/common/links/domains.ts';
 import { addAmount } from '../../../../core/statemachine/rows/add-sums.ts';
 import type { CancelTimer } from '../../../../ports/clock.ts';
@@ -16,7 +17,6 @@ import type { ServiceDependencies } from '../../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../../shared/find-shard.ts';
 import { turnedAwaySeries } from '../../../shared/link-series.ts';
 import { asServiceError } from '../../../shared/result-errors.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import { afterFlushDelay } from '../../click-storage/flush-delay.ts';
 import type { FlushTimes } from '../../click-storage/flush-delay.ts';
 import { lastVersions } from '../../clicks/record/fallback-visits.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { dayMs } from '@shortlink/common/durations.ts';
 import { splitCode } from '@shortlink/common/links/domains.ts';
 import type { CallOptions } from '../../../../ports/shards.ts';
 import { newRecordStore } from '../../../records/records.ts';
 import { linearizable } from '../../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../../shared/dependencies.ts';
 import { asServiceError } from '../../../shared/result-errors.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import { listedDays, unknownCodeRecords, unknownCodesId, utcDayOf } from '../storage/attention-records.ts';
 import type { TrackedCode } from './frequent-codes.ts';
 

@@ -2,6 +2,7 @@
 // Defines the records behind the Needs attention list (docs/spec/attention.md). None holds a URL.
 import { attentionDays, attentionKinds } from '@shortlink/common/analytics/attention.ts';
 import type { AttentionKind } from '@shortlink/common/analytics/attention.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { isCount, isListOf, isObjectOf, isOptional, isText } from '@shortlink/common/shape.ts';
 import type { Checked } from '@shortlink/common/shape.ts';
 import type { CallOptions } from '../../../../ports/shards.ts';
@@ -9,7 +10,6 @@ import { jsonRecords } from '../../../records/json-records.ts';
 import { changeRecords, getRecords } from '../../../records/record-batches.ts';
 import type { RecordType } from '../../../records/records.ts';
 import type { ServiceDependencies } from '../../../shared/dependencies.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 
 /** The ID of a link's flag or dismissal. A flag makes the list examine the link. */
 export function entryId(code: string, kind: AttentionKind): string {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the daily sums of clicks: one bucket per UTC day, with independent sums by hour, country, device, browser and
 // referrer. An unknown country, device or browser has no sum. Nodes read these buckets, but never write or convert them.
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { RecordEntry } from '../../../../core/statemachine/reads/base/reads.ts';
 import { bucketKey, bucketStartOf } from '../../../../core/statemachine/rows/series-row.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import type { Days } from '../../click-storage/click-series.ts';
 import type { ClickHead, KeyRange } from '../../click-storage/stored-clicks.ts';
 

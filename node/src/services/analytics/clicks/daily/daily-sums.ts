@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds up the stored daily sums of clicks. They have clicks per UTC hour, which can be regrouped into the days
 // of any time zone. All other sums are per UTC day, so they cover every UTC day that overlaps the period.
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { addCell, joinTerms } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { Cells } from '../../../../core/links/clicks/rows/click-cells.ts';
 import { BucketScanner } from '../../../../core/statemachine/rows/bucket-scanner.ts';
 import { decodeBucket } from '../../../../core/statemachine/rows/series-row.ts';
-import { dayMs, hourMs, kindSums } from '../../click-storage/click-series.ts';
+import { kindSums } from '../../click-storage/click-series.ts';
 import { omitted, profileTerm, quarterMs } from '../../click-storage/combinations.ts';
 import type { Profile } from '../../click-storage/combinations.ts';
 import { scanSum, sumPrefixes } from './daily-buckets.ts';

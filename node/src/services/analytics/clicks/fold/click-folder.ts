@@ -3,6 +3,7 @@
 // links, rounds are therefore frequent and queries have few segments to read. With many, rounds are rare and many visits
 // share each rewritten row. The pauses shrink if a round would otherwise exceed `clicks.foldMs`.
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { clickPartitions, slotOf } from '../../../../core/links/clicks/rows/click-records.ts';
 import { recordSuffix } from '../../../../core/statemachine/rows/record-row.ts';
@@ -11,10 +12,9 @@ import type { ReadOptions } from '../../../../ports/shards.ts';
 import type { JobName } from '../../../../telemetry/health-metrics.ts';
 import type { MetricsSink } from '../../../../telemetry/sink.ts';
 import { recordsOf } from '../../../data/series/stored-series.ts';
-import type { JobTools } from '../../../shared/leader-jobs.ts';
 import { JobScheduler, ledShards } from '../../../shared/leader-jobs.ts';
+import type { JobTools } from '../../../shared/leader-jobs.ts';
 import { asServiceError } from '../../../shared/result-errors.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import { foldOptions, foldPartitions } from './fold-partitions.ts';
 import type { FoldTools } from './fold-partitions.ts';
 import { oldestSegments } from './oldest-segments.ts';

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // @module-tag integration
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { expect, test, vi } from 'vitest';
 import { decodeClickRow, headerOf } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { Cells } from '../../../../core/links/clicks/rows/click-cells.ts';
 import { allPartitions, encodeSegment, segmentForSeries } from '../../../../core/links/clicks/rows/click-records.ts';
 import { recordsOf } from '../../../data/series/stored-series.ts';
 import { linkSeries } from '../../../shared/link-series.ts';
-import { dayMs, hourMs, overviewSeries } from '../../click-storage/click-series.ts';
+import { overviewSeries } from '../../click-storage/click-series.ts';
 import { eraseClicks } from '../../click-storage/erase-clicks.ts';
 import { sumOf } from '../read/shares.ts';
 import { importVisits } from '../record/import-visits.ts';

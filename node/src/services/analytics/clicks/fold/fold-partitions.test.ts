@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { expect, test, vi } from 'vitest';
 import { allPartitions, partitionOf, partitionOfSegment } from '../../../../core/links/clicks/rows/click-records.ts';
 import { linkSeries } from '../../../shared/link-series.ts';
 import { asServiceError } from '../../../shared/result-errors.ts';
-import { dayMs, hourMs } from '../../click-storage/click-series.ts';
 import { clickCluster, link, nowMs, options, person, recordVisits } from '../testing/click-cluster.ts';
 import { foldPartitions } from './fold-partitions.ts';
 import { sweepOldClicks } from './sweep-old-clicks.ts';

@@ -4,6 +4,7 @@
 // while another node runs it (docs/spec/clicks.md).
 import { defined } from '@shortlink/common/assert.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { Revision, ShardId } from '@shortlink/common/ids.ts';
 import { isFuture, retentionNowMs } from '../../../../core/cluster/retention-hold.ts';
 import { dropCommands } from '../../../../core/links/clicks/commands/drop-clicks.ts';
@@ -23,7 +24,7 @@ import { readWithin } from '../../../../ports/deadline.ts';
 import type { QueryOptions, ServiceDependencies } from '../../../shared/dependencies.ts';
 import { ownDedup } from '../../../shared/idempotency-keys.ts';
 import { linkOfSeries } from '../../../shared/link-series.ts';
-import { dayMs, firstKeptDay } from '../../click-storage/click-series.ts';
+import { firstKeptDay } from '../../click-storage/click-series.ts';
 import { entriesBySeries } from '../../click-storage/segment-entries.ts';
 import { rangesPerRead, StoredClicks, unfolded } from '../../click-storage/stored-clicks.ts';
 import { seriesFolds } from './fold-series.ts';

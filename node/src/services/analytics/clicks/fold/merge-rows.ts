@@ -5,6 +5,7 @@
 // An import adds a few visits to every hour of a year, link after link, and would rewrite all of those rows each time. A
 // past day therefore gets overflow rows instead, which are written once.
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { FoldedRow, SeriesFold } from '../../../../core/links/clicks/commands/fold-clicks.ts';
 import {
   addBlock,
@@ -17,7 +18,6 @@ import {
 import type { CellBlock } from '../../../../core/links/clicks/rows/click-cells.ts';
 import { clickRowKey, overflowNumber } from '../../../../core/links/clicks/rows/click-records.ts';
 import type { StoredEntry } from '../../../../core/links/clicks/rows/click-records.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import { bounded, needsBound, quartersPerDay } from '../../click-storage/combinations.ts';
 import { withVisits } from '../../click-storage/segment-entries.ts';
 import type { ClickHead, StoredClicks } from '../../click-storage/stored-clicks.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Deletes the statistics of days past `clicks.keepDays`. Records that were written under this option expire on their
 // own, so only those from before it was set or lowered need this.
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { retentionNowMs } from '../../../../core/cluster/retention-hold.ts';
 import { dropCommands } from '../../../../core/links/clicks/commands/drop-clicks.ts';
@@ -8,7 +9,7 @@ import { dayOfClickRow } from '../../../../core/links/clicks/rows/click-records.
 import { recordKinds, recordSuffix } from '../../../../core/statemachine/rows/record-row.ts';
 import { bucketStartOf, isOverviewSeries } from '../../../../core/statemachine/rows/series-row.ts';
 import { linkOfSeries } from '../../../shared/link-series.ts';
-import { dayMs, firstKeptDay } from '../../click-storage/click-series.ts';
+import { firstKeptDay } from '../../click-storage/click-series.ts';
 import { StoredClicks } from '../../click-storage/stored-clicks.ts';
 import { foldOptions } from './fold-partitions.ts';
 import type { FoldTools } from './fold-partitions.ts';

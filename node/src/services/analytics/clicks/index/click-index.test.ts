@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { settle } from '@shortlink/common/testing/manual-clock.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -11,7 +12,7 @@ import { dayOfClickRow } from '../../../../core/links/clicks/rows/click-records.
 import { recordKinds } from '../../../../core/statemachine/rows/record-row.ts';
 import { recordsOf } from '../../../data/series/stored-series.ts';
 import { linkSeries } from '../../../shared/link-series.ts';
-import { dayMs, overviewSeries } from '../../click-storage/click-series.ts';
+import { overviewSeries } from '../../click-storage/click-series.ts';
 import { eraseClicks } from '../../click-storage/erase-clicks.ts';
 import { sweepOldClicks } from '../fold/sweep-old-clicks.ts';
 import { periodOf } from '../read/click-period.ts';

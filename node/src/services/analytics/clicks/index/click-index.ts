@@ -4,6 +4,7 @@
 // then reads it; reports run one at a time. If the index cannot serve a report exactly and promptly, it declines, and
 // the caller reads the rows. An update continues after its report has stopped waiting. Read catalog.ts next.
 import type { CancelTimer, Timers } from '@shortlink/common/clock.ts';
+import { hourMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ClickStorage } from '../../../../ports/click-store.ts';
 import { readWithin, remainingMs } from '../../../../ports/deadline.ts';
@@ -12,7 +13,6 @@ import type { MetricsSink } from '../../../../telemetry/sink.ts';
 import { linearizable } from '../../../shared/dependencies.ts';
 import { currentMap, retryMoved } from '../../../shared/find-shard.ts';
 import { asServiceError } from '../../../shared/result-errors.ts';
-import { hourMs } from '../../click-storage/click-series.ts';
 import type { IndexReader, SelectionQuery, VisitedTotals } from '../query/click-reader.ts';
 import { summedDays } from '../query/sum-query.ts';
 import type { Summed, SumQuery, Sums } from '../query/sum-query.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Brings the click index up to date with all shards, and reads the links of its series.
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { retentionNowMs } from '../../../../core/cluster/retention-hold.ts';
 import { seriesRoutingKey } from '../../../../core/statemachine/rows/series-row.ts';
@@ -8,7 +9,7 @@ import type { IndexedLink } from '../../../../ports/search-index.ts';
 import type { ReadOptions } from '../../../../ports/shards.ts';
 import { currentMap, shardOfKey } from '../../../shared/find-shard.ts';
 import { linkOfSeries, linkSeries } from '../../../shared/link-series.ts';
-import { dayMs, firstKeptDay } from '../../click-storage/click-series.ts';
+import { firstKeptDay } from '../../click-storage/click-series.ts';
 import { withFormerUrls } from '../../click-storage/former-urls.ts';
 import type { Catalog, IndexedSeries } from './catalog.ts';
 import { ShardFeed } from './shard-feed.ts';

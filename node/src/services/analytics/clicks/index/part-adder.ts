@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds up the parts of some series, one block at a time. `PeriodSums` filters and counts their cells, as it does those of
 // rows. Referrers and rules can be as numerous as visits, so they are counted by number, and only the top ones are named.
+import { dayMs } from '@shortlink/common/durations.ts';
 import { seriesPerBlock } from '../../../../ports/click-store.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import type { Days } from '../../click-storage/click-series.ts';
 import { omitted, quartersPerDay, ruleName } from '../../click-storage/combinations.ts';
-import type { CellTerms, PeriodSums } from '../query/period-sums.ts';
 import { namesMax } from '../query/period-sums.ts';
+import type { CellTerms, PeriodSums } from '../query/period-sums.ts';
 import { summedDays } from '../query/sum-query.ts';
 import type { Sums } from '../query/sum-query.ts';
 import { assumedTarget } from '../read/attribution.ts';

@@ -8,9 +8,9 @@
 // the index's catalog, which all series share. Each cell also has a target: the destination that its visits were sent
 // to. A row stores it with the country, as a route. A part states the target and the rule before the cells that have them.
 import { assert, defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { scanCells } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { CellBlock } from '../../../../core/links/clicks/rows/click-cells.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import { profileOf, profileTerm, quartersPerDay, routeOf } from '../../click-storage/combinations.ts';
 import type { DailySums } from '../daily/daily-buckets.ts';
 import { assumedTarget, recordedTarget } from '../read/attribution.ts';

@@ -4,6 +4,7 @@
 // any reader, it reads segments before heads, so that a fold cannot hide an entry.
 import { assert } from '@shortlink/common/assert.ts';
 import { fromUtf8 } from '@shortlink/common/bytes.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import { dayOfClickRow, floorKey, segmentKey } from '../../../../core/links/clicks/rows/click-records.ts';
@@ -13,7 +14,6 @@ import { namespaces } from '../../../../core/statemachine/rows/keys.ts';
 import { recordIdOf, recordKinds, recordSuffix } from '../../../../core/statemachine/rows/record-row.ts';
 import { bucketStartOf } from '../../../../core/statemachine/rows/series-row.ts';
 import type { ReadOptions, Shards } from '../../../../ports/shards.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import { headOf, StoredClicks } from '../../click-storage/stored-clicks.ts';
 import type { KeyRange } from '../../click-storage/stored-clicks.ts';
 import { isIndexed } from './catalog.ts';

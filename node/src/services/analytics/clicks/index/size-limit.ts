@@ -2,8 +2,8 @@
 // Keeps the click index within its limits, which change with the free space on the disk. A full index drops its oldest
 // days. If that is not enough, it is deleted. Either way, the node reports a problem until there is room for a larger one.
 import type { Clock } from '@shortlink/common/clock.ts';
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import type { ClickStorage } from '../../../../ports/click-store.ts';
-import { dayMs, hourMs } from '../../click-storage/click-series.ts';
 import type { Catalog } from './catalog.ts';
 
 export interface IndexLimits {

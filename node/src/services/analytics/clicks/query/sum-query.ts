@@ -10,7 +10,7 @@
 // 1. `newSums` creates empty counters for the query.
 // 2. The reader adds the visits of the days that `summedDays` returns.
 // 3. `summedOf` converts the counters to a result, which is plain data that can be sent to another thread.
-import { dayMs } from '../../click-storage/click-series.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import type { Days, KindCounts } from '../../click-storage/click-series.ts';
 import type { TargetFilter } from '../read/attribution.ts';
 import type { ClickFilter } from '../read/click-filter.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts the name of a period to its dates. Weeks start on Monday, and are numbered as in ISO 8601.
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import type { Days } from '../../click-storage/click-series.ts';
 import type { PeriodQuery } from './click-period.ts';
 import { LocalDays } from './local-days.ts';

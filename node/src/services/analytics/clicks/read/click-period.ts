@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Determines the period of a statistics query. A period consists of whole days in the caller's time zone.
+import { dayMs, hourMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { dayMs, hourMs } from '../../click-storage/click-series.ts';
 import type { Days } from '../../click-storage/click-series.ts';
 import { quarterMs } from '../../click-storage/combinations.ts';
 import { LocalDays } from './local-days.ts';

@@ -2,11 +2,12 @@
 // Finds when series had their last visit. Rows can only be scanned forwards, so this reads ever longer spans before
 // today, and stops for each series at the first span that has a visit.
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { scanCells, termsOf } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { Cells } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { ReadOptions } from '../../../../ports/shards.ts';
 import type { ServiceDependencies } from '../../../shared/dependencies.ts';
-import { dayMs, kindSums } from '../../click-storage/click-series.ts';
+import { kindSums } from '../../click-storage/click-series.ts';
 import { profileOf, quarterMs } from '../../click-storage/combinations.ts';
 import { withVisits } from '../../click-storage/segment-entries.ts';
 import { unfolded } from '../../click-storage/stored-clicks.ts';

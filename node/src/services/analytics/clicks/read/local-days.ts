@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts between instants and the calendar days of a time zone. A day is identified by its number since 1970-01-01.
+import { dayMs, minuteMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 
 export class LocalDays {
   /** Undefined for UTC, which needs no conversion. */
@@ -40,6 +40,6 @@ export class LocalDays {
 
   #offsetMs(timeMs: number): number {
     const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d+):(\d+)/.exec(this.#format?.format(timeMs) ?? '') ?? [];
-    return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+    return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * minuteMs;
   }
 }

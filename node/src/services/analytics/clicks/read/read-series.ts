@@ -2,6 +2,7 @@
 // Reads the visits of click series from all their sources: rows, segments that are not folded yet, and daily sums.
 // Each visit is returned exactly once, even while folds run.
 import { defined } from '@shortlink/common/assert.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { decodeClickRow, headerOf } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { CellBlock } from '../../../../core/links/clicks/rows/click-cells.ts';
@@ -19,7 +20,6 @@ import { seriesRoutingKey } from '../../../../core/statemachine/rows/series-row.
 import type { Sums } from '../../../../core/statemachine/rows/series-row.ts';
 import type { ReadOptions, Shards } from '../../../../ports/shards.ts';
 import { currentMap, shardOfKey } from '../../../shared/find-shard.ts';
-import { dayMs } from '../../click-storage/click-series.ts';
 import type { Days } from '../../click-storage/click-series.ts';
 import { quartersPerDay } from '../../click-storage/combinations.ts';
 import { entriesBySeries, withVisits } from '../../click-storage/segment-entries.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Commits past visits to the series of their links, of those links' creators and of all links, once per idempotency key.
+import { hourMs } from '@shortlink/common/durations.ts';
 import type { AppendClicksOnce } from '../../../../core/links/clicks/commands/append-clicks.ts';
 import { addCell } from '../../../../core/links/clicks/rows/click-cells.ts';
 import type { Cells } from '../../../../core/links/clicks/rows/click-cells.ts';
@@ -10,7 +11,7 @@ import { noDedup, requestKey, rowDedup } from '../../../shared/idempotency-keys.
 import { linkSeries } from '../../../shared/link-series.ts';
 import { proposeCommand } from '../../../shared/propose-command.ts';
 import { failureOf } from '../../../shared/result-errors.ts';
-import { hourMs, overviewSeries } from '../../click-storage/click-series.ts';
+import { overviewSeries } from '../../click-storage/click-series.ts';
 import type { CountedLink, Visits } from '../../click-storage/click-series.ts';
 import { combinationOf, destinationKey, quarterMs, withDestination } from '../../click-storage/combinations.ts';
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { minuteMs } from '@shortlink/common/durations.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
 import type { ServiceDependencies } from '../../../shared/dependencies.ts';
 import { JobScheduler, ledShards } from '../../../shared/leader-jobs.ts';
@@ -7,7 +8,7 @@ import { freeUnneededParts, hiddenStreamsOf } from '../large/unneeded-parts.ts';
 import { collectExpiredStreams } from './expired-streams.ts';
 
 /** How often a leader scans its shard. Concurrent scans by several nodes are harmless. */
-const scanIntervalMs = 10 * 60_000;
+const scanIntervalMs = 10 * minuteMs;
 
 /** Schedules the cleanup of expired streams and of unreferenced large message parts. */
 export class StreamJanitor {
