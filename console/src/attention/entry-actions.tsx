@@ -12,13 +12,13 @@ import { setDisabled } from '../link/link-actions.ts';
 import { RestoreButton } from '../link/restore-button.tsx';
 import { api } from '../state/api.ts';
 import { session } from '../state/session.ts';
+import { refreshQueries } from '../state/use-query.ts';
 import { switchTo } from '../teams/own-owners.ts';
 import { linkName } from '../text/link-name.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Select } from '../ui/select.tsx';
 import { showToast } from '../ui/toasts.ts';
-import { dismiss } from './dismiss.ts';
 
 interface ActionsProps {
   readonly entry: Api.AttentionEntry;
@@ -126,4 +126,14 @@ function LinkFix({ link, fix }: { readonly link: Api.FoundLink; readonly fix: Ap
       {isOpen && <ExpiryDialog links={[link]} onClose={() => setOpen(false)} />}
     </>
   );
+}
+
+/** Unknown codes are dismissed permanently. */
+async function dismiss({ kind, code }: Api.AttentionEntry): Promise<void> {
+  const body = { kind, code, ...(kind === 'unknownCode' && { permanent: true }) };
+  await api.dismissAttention({ body }).finally(refreshQueries);
+  showToast({
+    text: `Dismissed ${linkName(code)} ${body.permanent ? 'permanently' : 'for 30 days'}`,
+    undo: async () => api.dismissAttention({ body: { ...body, dismissed: false } }).finally(refreshQueries),
+  });
 }

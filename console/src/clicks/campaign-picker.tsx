@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { campaignName } from '../link/utm.ts';
+import { campaignName, utmValuesOf } from '../link/utm.ts';
 import { api } from '../state/api.ts';
 import { route } from '../state/route.ts';
 import { useQuery } from '../state/use-query.ts';
@@ -9,7 +10,6 @@ import { ownerIn } from '../state/workspace.ts';
 import { errorText } from '../text/error-text.ts';
 import { FilterPicker } from '../ui/filter-picker.tsx';
 import type { Choice } from '../ui/filter-picker.tsx';
-import { campaignChoices } from './campaigns.ts';
 import { comparisonFilters } from './compared.ts';
 import { periodOf } from './periods.ts';
 
@@ -29,6 +29,9 @@ interface Campaigns {
 
 const allTime = new URLSearchParams({ days: 'all', tz: 'UTC' });
 const searchedLinksMax = 100;
+
+/** The rows of the breakdown that name no campaign. */
+const remainders = new Set(['', 'none', '(unknown)']);
 
 /**
  * Lists the campaigns of the screen's owner, domain and tag, regardless of the period. That is a large query, so it runs
@@ -71,4 +74,13 @@ export function CampaignPicker({ label, chosen, compared, onChoose }: CampaignPi
       onToggle={(value) => onChoose(campaignName(value))}
     />
   );
+}
+
+/** Returns the clicked campaigns, followed by those that only the links name. */
+function campaignChoices(clicked: readonly Api.ClickShare[], links: readonly { readonly url: string }[]) {
+  const counts = new Map(clicked.map(({ name, clicks }) => [name, clicks]));
+  const names = new Set([...counts.keys(), ...links.map(({ url }) => campaignName(utmValuesOf(url).campaign ?? ''))]);
+  return [...names]
+    .filter((name) => !remainders.has(name))
+    .map((name) => ({ value: name, text: name, count: counts.get(name) }));
 }

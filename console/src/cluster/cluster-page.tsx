@@ -3,7 +3,8 @@ import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { api } from '../state/api.ts';
 import { useQuery } from '../state/use-query.ts';
-import { capitalize, formatBytes } from '../text/format.ts';
+import { capitalize, formatBytes, plural } from '../text/format.ts';
+import { locale } from '../text/language.ts';
 import { Disclosure } from '../ui/disclosure.tsx';
 import { Card, PageHeader, Table } from '../ui/layout.tsx';
 import { Loaded, Notice } from '../ui/states.tsx';
@@ -12,10 +13,8 @@ import { Backups } from './backups.tsx';
 import { HashRing } from './hash-ring.tsx';
 import { healthNotices } from './health-notices.ts';
 import type { HealthNotice } from './health-notices.ts';
-import { lagText, nodeName, pendingWork, regionName } from './pending-work.ts';
-import { Regions } from './regions.tsx';
+import { lagText, maxHealthyLagMs, nodeName, pendingWork, regionName } from './pending-work.ts';
 import { SetupChecklist } from './setup-checklist.tsx';
-import { ShardLoad } from './shard-load.tsx';
 
 interface ClusterProps {
   readonly cluster: Api.Cluster;
@@ -24,6 +23,11 @@ interface ClusterProps {
 const maxDrawnChunks = 200;
 const unknownStatus = ['', 'Unknown'] as const;
 const tones = { SUSPECT: 'warn', DOWN: 'bad', OUT: 'bad' } as const;
+
+interface RegionsProps {
+  readonly cluster: Api.Cluster;
+  readonly regions: Api.Regions;
+}
 
 async function loadCluster(options: {
   signal: AbortSignal;
@@ -209,5 +213,65 @@ function Shards({ cluster }: ClusterProps): VNode {
         }),
       }}
     />
+  );
+}
+
+/** Shows the role, size and replication lag of each region. */
+function Regions({ cluster, regions }: RegionsProps): VNode {
+  const rows = regions.list.map((region) => {
+    const nodes = cluster.nodes.filter((node) => node.region === region.name);
+    const readers = cluster.ring?.readers.filter(({ nodeId }) => nodes.some(({ id }) => id === nodeId)) ?? [];
+    const alive = nodes.filter(({ liveness }) => liveness === 'ALIVE').length;
+    return { ...region, id: region.name, alive, silent: readers.filter(({ isResponding }) => !isResponding).length };
+  });
+  return (
+    <Table
+      rows={rows}
+      columns={{
+        Region: ({ name }) => <strong>{regionName(name)}</strong>,
+        Role: ({ name, isHome }) => {
+          if (!isHome) return 'Read-only';
+          return name === regions.homes[0] ? 'First home' : 'Home';
+        },
+        Nodes: ({ nodes, alive }) => (cluster.ring === null ? nodes : `${alive} of ${nodes} alive`),
+        'Home shards': ({ shards }) => shards,
+        'Read replicas': ({ readers, silent }) => (silent === 0 ? readers : `${readers} (${silent} not responding)`),
+        'Replication lag': ({ maxLagMs, silent }) => {
+          if (maxLagMs === null) return '–';
+          // Without writes, even a disconnected replica has no lag.
+          const isHealthy = maxLagMs <= maxHealthyLagMs && silent === 0;
+          return <span class={`badge ${isHealthy ? 'good' : 'warn'}`}>{lagText(maxLagMs)}</span>;
+        },
+      }}
+    />
+  );
+}
+
+/** Shows the range, size and load of each shard, and the progress of a running split or merge. */
+function ShardLoad({ listing: { shards, resharding } }: { readonly listing: Api.ShardListing }): VNode {
+  return (
+    <>
+      {resharding !== undefined && (
+        <label class="resharding">
+          {capitalize(`${resharding.isAutomatic ? 'automatic ' : ''}${resharding.description}`)}
+          <progress max={100} value={resharding.percent ?? 0} />
+          {resharding.percent === undefined ? 'Progress unknown' : `${resharding.percent} %`}
+          {resharding.remainingSeconds !== undefined &&
+            `, about ${plural(Math.ceil(resharding.remainingSeconds / 60), 'minute')} left`}
+          {resharding.waitingFor !== undefined && `, waiting for ${resharding.waitingFor}`}
+        </label>
+      )}
+      <Table
+        rows={shards}
+        columns={{
+          Shard: ({ id }) => <strong>{id}</strong>,
+          Range: ({ range }) => <code>{range}</code>,
+          Size: ({ usage }) => (usage ? formatBytes(usage.hotBytes + usage.chunkBytes) : '–'),
+          'Writes per second': ({ usage }) => usage?.writesPerSecond.toLocaleString(locale()) ?? '–',
+          'Hot keys': ({ usage }) =>
+            usage?.hotKeys.map(({ key, percent }) => `${key} (${percent} %)`).join(', ') || '–',
+        }}
+      />
+    </>
   );
 }

@@ -3,6 +3,7 @@
 import type { Api } from '@shortlink/client';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { imageOf, logoPixels } from '../qr/qr-image.ts';
 import { api } from '../state/api.ts';
 import { Button } from '../ui/button.tsx';
 import { ColorField } from '../ui/color-field.tsx';
@@ -10,8 +11,6 @@ import { Field } from '../ui/field.tsx';
 import { LogoField } from '../ui/logo-field.tsx';
 import { Select } from '../ui/select.tsx';
 import { ErrorNotice } from '../ui/states.tsx';
-import { LanguageField } from './language-field.tsx';
-import { logoUrlOf } from './logo-file.ts';
 import { PagePreview } from './page-preview.tsx';
 import { languagesOf, requestOf, textOf, withText } from './site-draft.ts';
 import type { SiteDraft } from './site-draft.ts';
@@ -50,6 +49,21 @@ const textLabels: Readonly<Record<string, string>> = {
   contactUs: 'Contact link',
 };
 const typingPauseMs = 250;
+
+interface LanguageFieldProps {
+  /** The languages in which the domain has texts. */
+  readonly used: readonly string[];
+  readonly value: string;
+  readonly onChange: (language: string) => void;
+}
+
+const suggested =
+  'ar cs da de el en es fa fi fr he hi hu id it ja ko nb nl pl pt ro ru sv th tr uk ur vi zh-Hans zh-Hant'.split(' ');
+const names = new Intl.DisplayNames('en', { type: 'language' });
+
+const smallFileBytes = 8192;
+const scaledMaxLength = 65_536;
+const fileMaxBytes = 20 * 2 ** 20;
 
 export function PageDesigner({ site, change }: SiteDraft): VNode {
   const { organization = '', logo = '', accentColor = '', contactUrl = '', texts = '' } = site;
@@ -135,4 +149,78 @@ function usePreview(request: Api.VisitorPageRequest): PreviewState {
     };
   }, [JSON.stringify(request)]);
   return state;
+}
+
+/** Offers common languages by name, and any other by its tag. */
+function LanguageField({ used, value, onChange }: LanguageFieldProps): VNode {
+  const [typed, setTyped] = useState<string>();
+  const options = [...new Set([...used, ...suggested])]
+    .map((tag) => [tag, `${names.of(tag)}${used.includes(tag) ? ' (edited)' : ''}`] as const)
+    .toSorted(([, a], [, b]) => a.localeCompare(b));
+  const select = (tag: string): void => {
+    setTyped(tag === '' ? value : undefined);
+    if (tag !== '') onChange(tag);
+  };
+  const type = (text: string): void => {
+    setTyped(text);
+    onChange(tagOf(text) ?? value);
+  };
+  return (
+    <>
+      <Select
+        label="Language"
+        options={[...options, ['', 'Another language…']]}
+        value={typed === undefined ? value : ''}
+        onChange={select}
+      />
+      {typed !== undefined && (
+        <Field
+          label="Language tag"
+          hint={names.of(value)}
+          error={tagOf(typed) === undefined ? 'Enter a tag such as sw or pt-BR.' : undefined}
+          value={typed}
+          onChange={type}
+        />
+      )}
+    </>
+  );
+}
+
+function tagOf(text: string): string | undefined {
+  try {
+    const { language, baseName } = new Intl.Locale(text.trim().replaceAll('_', '-'));
+    return language.length <= 3 ? baseName : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Converts an image file to a data URL that fits the stored limit. Pages and printed QR codes both use it. */
+async function logoUrlOf(file: File): Promise<string> {
+  if (file.size > fileMaxBytes) throw new Error(`the file ${file.name} is larger than 20 MiB`);
+  const image = await imageOf(file).catch(() => {
+    throw new Error(`the file ${file.name} is not an SVG, PNG, JPEG or WebP image`);
+  });
+  if (file.size <= smallFileBytes)
+    return `data:${file.type};base64,${btoa(String.fromCodePoint(...new Uint8Array(await file.arrayBuffer())))}`;
+  // An SVG image may have no size of its own.
+  const ratio = image.naturalWidth / image.naturalHeight || 1;
+  const largest = Math.min(
+    logoPixels,
+    logoPixels / ratio,
+    file.type === 'image/svg+xml' ? Infinity : image.naturalHeight,
+  );
+  for (let height = largest; ; height *= 0.9) {
+    const canvas = Object.assign(document.createElement('canvas'), {
+      width: Math.ceil(height * ratio),
+      height: Math.ceil(height),
+    });
+    const context = canvas.getContext('2d');
+    if (context === null) throw new Error('this browser cannot scale images');
+    context.imageSmoothingQuality = 'high';
+    context.drawImage(image, 0, 0, canvas.width, canvas.height);
+    // A browser that cannot encode WebP returns PNG.
+    const url = canvas.toDataURL('image/webp', 0.9);
+    if (url.length <= scaledMaxLength) return url;
+  }
 }

@@ -5,16 +5,19 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { shownHost } from '../addresses/short-url.ts';
 import { setJob } from '../jobs/jobs.ts';
+import { isGoLinkDomain } from '../link/go-link-domains.ts';
+import { OwnerName } from '../owners/owner-name.tsx';
+import { useOwners } from '../owners/use-owners.ts';
 import { api } from '../state/api.ts';
 import { withFieldLabels } from '../text/field-labels.ts';
 import { plural } from '../text/format.ts';
 import { completeUrl } from '../text/typed-urls.ts';
+import { Checkbox } from '../ui/checkbox.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { Field } from '../ui/field.tsx';
+import { Icon } from '../ui/icon.tsx';
+import { Select } from '../ui/select.tsx';
 import { Notice } from '../ui/states.tsx';
-import { useCreatorsField } from './creators-field.tsx';
-import { DomainSwitches } from './domain-switches.tsx';
-import type { SwitchChanges } from './domain-switches.tsx';
 import { useHostRelease } from './host-release.tsx';
 import { useLinkCount } from './link-count.ts';
 
@@ -24,6 +27,21 @@ interface DomainDialogProps {
   readonly suggestedName?: string;
   readonly onSaved?: (domain: Api.Domain) => void;
   readonly onClose: () => void;
+}
+
+interface CreatorsField {
+  readonly field: VNode;
+  /** Returns the creator IDs, or undefined if they are unchanged. @throws Error if a typed name matches nobody */
+  readonly read: () => readonly string[] | undefined;
+}
+
+/** Only the switches that the user has changed are sent. */
+type SwitchChanges = Pick<Api.DomainSettings, 'caseInsensitive' | 'previewPage'>;
+
+interface SwitchProps {
+  readonly domain: Api.Domain | undefined;
+  readonly changes: SwitchChanges;
+  readonly onChange: (changes: SwitchChanges) => void;
 }
 
 function itemsOf(text: string, separator: RegExp): readonly string[] {
@@ -133,5 +151,82 @@ function DroppedHosts({
     <Notice tone="warn">
       {links === undefined ? 'All links' : plural(links, 'link')} will stop working on {dropped.join(', ')}.
     </Notice>
+  );
+}
+
+/** Chooses the owners who can create links on a domain. */
+function useCreatorsField(stored: readonly string[] = []): CreatorsField {
+  const [edited, setChosen] = useState<readonly string[]>();
+  const [typed, setTyped] = useState<string>();
+  const chosen = edited ?? stored;
+  const others = useOwners().filter(({ value }) => !chosen.includes(value));
+  const read: CreatorsField['read'] = () => {
+    // A creator ID may contain spaces.
+    const texts = typed?.split(/[,;\n]/).flatMap((text) => text.trim() || []) ?? [];
+    if (texts.length === 0) return edited;
+    return [...new Set([...chosen, ...texts])];
+  };
+  const field = (
+    <>
+      <Select<string | null>
+        label="Who can create links"
+        value=""
+        options={[
+          ['', chosen.length === 0 && !typed?.trim() ? 'Everyone' : 'Admins and these owners'],
+          ...others.map(({ value, text }) => [value, text] as const),
+          ...(typed === undefined ? [[null, 'Someone else…'] as const] : []),
+        ]}
+        onChange={(id) => (id === null ? setTyped('') : setChosen([...chosen, id]))}
+      />
+      {chosen.length > 0 && (
+        <div class="chips" role="group" aria-label="Allowed owners">
+          {chosen.map((id) => (
+            <button
+              key={id}
+              type="button"
+              class="chip"
+              title="Remove this owner"
+              onClick={() => setChosen(chosen.filter((other) => other !== id))}
+            >
+              <OwnerName id={id} />
+              <Icon name="close" />
+            </button>
+          ))}
+        </div>
+      )}
+      {typed !== undefined && (
+        <Field
+          label="Other owners"
+          hint="Email addresses, teams or applications, separated by commas. app-* matches every application that starts with app-."
+          value={typed}
+          onChange={setTyped}
+        />
+      )}
+    </>
+  );
+  return { field, read };
+}
+
+function DomainSwitches({ domain, changes, onChange }: SwitchProps): VNode {
+  const { caseInsensitive = false, previewPage = false } = { ...domain, ...changes };
+  const hasGoLinks = domain !== undefined && isGoLinkDomain(domain.name);
+  return (
+    <div class="checks">
+      <Checkbox
+        label="Ignore letter case"
+        hint={
+          hasGoLinks ? 'Always on for go links.' : '/SALE opens /sale. Codes with capitals must still match exactly.'
+        }
+        checked={caseInsensitive || hasGoLinks}
+        readOnly={hasGoLinks}
+        onChange={(checked) => onChange({ ...changes, caseInsensitive: checked })}
+      />
+      <Checkbox
+        label="Preview pages"
+        hint="/sale+ shows where /sale leads, unless the link is restricted."
+        checked={previewPage}
+        onChange={(checked) => onChange({ ...changes, previewPage: checked })}
+      />
+    </div>
   );
 }

@@ -1,21 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows how a file is read and what importing it does, then the progress and the report.
+import type { Field } from '@shortlink/importer/model/headings.ts';
+import type { Answer } from '@shortlink/importer/model/messages.ts';
+import { indexOfColumn, withAnswer } from '@shortlink/importer/model/questions.ts';
 import { ImportError } from '@shortlink/importer/model/source.ts';
 import { EncodingError } from '@shortlink/importer/model/text.ts';
 import type { RowReport } from '@shortlink/importer/run-import.ts';
 import type { VNode } from 'preact';
+import { shortUrl } from '../addresses/short-url.ts';
+import { labelOfField } from '../text/field-labels.ts';
 import { capitalize, plural } from '../text/format.ts';
+import { readableUrl } from '../text/readable-url.ts';
 import { Button } from '../ui/button.tsx';
+import { CopyButton } from '../ui/copy-button.tsx';
 import { Table } from '../ui/layout.tsx';
 import { ErrorNotice, Notice } from '../ui/states.tsx';
+import { fieldLabels } from './column-labels.ts';
 import { capitalizeWord, noticeSentences } from './console-wording.ts';
-import { EncodingChoice } from './encoding-choice.tsx';
+import { encodings, previewIn } from './encodings.ts';
 import { downloadRejected, downloadShortUrls } from './files.ts';
-import { ImportAnswers } from './import-answers.tsx';
+import type { ShortLink } from './files.ts';
 import { DomainOffer, ImportPlacement } from './import-placement.tsx';
 import { ImportPreview } from './import-preview.tsx';
 import {
-  written,
   changeImport,
   keptMax,
   processed,
@@ -23,10 +30,10 @@ import {
   startImport,
   stopImport,
   urgencyOf,
+  written,
 } from './import-session.ts';
 import type { ImportSession } from './import-session.ts';
 import { ImportSettings, SheetSelect } from './import-settings.tsx';
-import { ImportedLinks } from './imported-links.tsx';
 
 interface Props {
   readonly session: ImportSession;
@@ -37,6 +44,18 @@ const hints: Readonly<Record<string, string>> = {
   columns: 'Choose the column of each field above.',
   sheet: 'Choose the list to import above.',
 };
+
+interface EncodingChoiceProps {
+  readonly sample: Uint8Array;
+  readonly session: ImportSession;
+}
+
+interface ImportAnswersProps {
+  readonly answers: readonly Answer[];
+  readonly session: ImportSession;
+}
+
+const shownLinks = 10;
 
 export function ImportForm({ session }: Props): VNode {
   const { run } = session;
@@ -257,6 +276,73 @@ function Report({ session: { run } }: Props): VNode {
         }}
       />
       {reports.length > shownReports && <small>These are the first {shownReports} messages.</small>}
+    </section>
+  );
+}
+
+/** Lets the user choose the encoding of a file that is not UTF-8, by the look of its text. */
+function EncodingChoice({ sample, session: { settings } }: EncodingChoiceProps): VNode {
+  return (
+    <>
+      <p class="muted">Choose the encoding in which your text is correct, or save the file as “CSV UTF-8” in Excel.</p>
+      <div class="import-encodings" role="group" aria-label="Encodings">
+        {encodings.map(([encoding, name]) => (
+          <Button key={encoding} onClick={() => changeImport({ settings: { ...settings, encoding } })}>
+            <bdi class="truncate">{previewIn(encoding, sample)}</bdi>
+            <small>{name}</small>
+          </Button>
+        ))}
+      </div>
+    </>
+  );
+}
+
+/** The answers to the importer's question about a column. */
+function ImportAnswers({ answers, session: { opened, settings } }: ImportAnswersProps): VNode {
+  // An answer must not change which worksheet is detected.
+  const choose = (answer: Answer): void =>
+    changeImport({ settings: { ...withAnswer(settings, answer), sheet: opened?.sheets?.chosen ?? settings.sheet } });
+  return (
+    <div class="actions" role="group" aria-label="Answers">
+      {answers.map((answer, i) => (
+        <Button key={i} onClick={() => choose(answer)}>
+          {labelOf(answer, opened?.layout?.headings ?? [])}
+        </Button>
+      ))}
+    </div>
+  );
+}
+
+function labelOf({ columns = {}, ignore = [] }: Answer, headings: readonly string[]): string {
+  const nameOf = (column: string): string => {
+    const index = indexOfColumn(headings, column);
+    return headings[index] ? `"${headings[index].slice(0, 30)}"` : `column ${index + 1}`;
+  };
+  const [first, second] = Object.entries(columns);
+  if (first === undefined) return `Ignore ${ignore.map(nameOf).join(', ')}`;
+  if (second !== undefined) return 'Use these columns';
+  const [field, column] = first;
+  if (column === '') return 'Generate codes';
+  const label = fieldLabels[field as Field] ?? labelOfField(field);
+  return `Use ${nameOf(column)} as the ${label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase())}`;
+}
+
+/** The first short URLs of an import. */
+function ImportedLinks({ links }: { readonly links: readonly ShortLink[] }): VNode {
+  return (
+    <section class="imported-links" aria-label="Short URLs">
+      <ul>
+        {links.slice(0, shownLinks).map(({ code, url }, i) => (
+          <li key={i}>
+            <div class="grow">
+              <strong>{readableUrl(shortUrl(code))}</strong>
+              <small>{readableUrl(url)}</small>
+            </div>
+            <CopyButton text={shortUrl(code)} isCompact />
+          </li>
+        ))}
+      </ul>
+      {links.length > shownLinks && <small>These are the first {shownLinks} links. The download has the others.</small>}
     </section>
   );
 }

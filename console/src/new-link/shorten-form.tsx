@@ -3,41 +3,54 @@ import type { Api } from '@shortlink/client';
 import { joinCode } from '@shortlink/client/codes.ts';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { shownHost } from '../addresses/short-url.ts';
 import { AttributeFields } from '../link/attribute-fields.tsx';
 import { withoutUtmValues, withTypedCampaign } from '../link/campaign.ts';
 import { CampaignChips } from '../link/destination.tsx';
 import { draftFields } from '../link/draft.ts';
 import { LinkExpiryField } from '../link/expiry-field.tsx';
+import { ignoresCase } from '../link/go-link-domains.ts';
 import { OptionFields } from '../link/option-fields.tsx';
 import { TagsField } from '../link/tags-field.tsx';
 import { utmNames, utmPairsOf } from '../link/utm.ts';
 import { useStore } from '../state/store.ts';
 import { usePageEvent } from '../state/use-page-event.ts';
-import { splitUrls } from '../text/typed-urls.ts';
+import { plural } from '../text/format.ts';
+import { findUrls, splitUrls, wordsAfter } from '../text/typed-urls.ts';
 import { Button } from '../ui/button.tsx';
 import { Field, FieldNote } from '../ui/field.tsx';
+import type { FieldProps } from '../ui/field.tsx';
 import { Icon } from '../ui/icon.tsx';
 import type { IconName } from '../ui/icon.tsx';
-import { ErrorNotice } from '../ui/states.tsx';
+import { ErrorNotice, Notice } from '../ui/states.tsx';
 import { checkFields } from '../ui/unfinished-input.ts';
 import { WrappingInput } from '../ui/wrapping-input.tsx';
 import { CampaignPanel } from './campaign-panel.tsx';
 import { blank, codeOf, plannedLinks } from './create-links.ts';
+import type { Planned } from './create-links.ts';
 import { CreatedLinks } from './created-links.tsx';
 import { DuplicateOffer } from './duplicate-offer.tsx';
 import { isFormRequested } from './duplicate.ts';
-import { LinkPreview } from './link-preview.tsx';
 import { RestoreOffer } from './restore-offer.tsx';
 import { ReuseOffer } from './reuse-offer.tsx';
-import { ShortUrlField } from './short-url-field.tsx';
 import { useNewLink } from './use-new-link.ts';
 import type { NewLinkForm } from './use-new-link.ts';
-import { WordsQuestion } from './words-question.tsx';
 
 const optionNames = draftFields.filter((name) => !['url', 'utm', 'title', 'tags'].includes(name));
 
 /** Focusing a field there opens a keyboard, which covers the list. */
 const isTouchScreen = (): boolean => matchMedia('(pointer: coarse)').matches;
+
+const shownMax = 8;
+
+interface ShortUrlProps {
+  readonly domains: readonly Api.Domain[];
+  readonly domain: string;
+  readonly onDomainChange: (name: string) => void;
+  readonly code: FieldProps;
+  /** Several links cannot share a custom code. */
+  readonly isSeveral: boolean;
+}
 
 /** Creates a link for each URL or channel, and copies the short URLs. Pasting anywhere on the page fills in the form. */
 export function ShortenForm({ domains }: { readonly domains: readonly Api.Domain[] }): VNode {
@@ -227,5 +240,81 @@ function Toggle({ icon, label, count, isOn, onChange }: ToggleProps): VNode {
         </span>
       )}
     </button>
+  );
+}
+
+/** Lists the codes that the channels derive from a custom code. */
+function LinkPreview({ links }: { readonly links: readonly Planned[] }): VNode | null {
+  const codes = links.filter(({ code, channels }) => code !== '' && channels.length > 0).map(({ code }) => code);
+  if (codes.length === 0) return null;
+  return (
+    <div class="link-preview badges" role="group" aria-label="Preview">
+      <small>Creates</small>
+      {codes.slice(0, shownMax).map((code) => (
+        <bdi key={code} class="badge">
+          /{code}
+        </bdi>
+      ))}
+      {codes.length > shownMax && <small>and {plural(codes.length - shownMax, 'other')}</small>}
+    </div>
+  );
+}
+
+/** The domain and the code, laid out as the short URL that they form. */
+function ShortUrlField({ domains, domain, onDomainChange, code, isSeveral }: ShortUrlProps): VNode {
+  return (
+    <div class="short-url" role="group" aria-label="Short URL">
+      <div class="short-url-host">
+        <span class="truncate">{shownHost(domain)}</span>
+        {domains.length > 1 && (
+          <>
+            <Icon name="down" />
+            <select aria-label="Domain" value={domain} onChange={(event) => onDomainChange(event.currentTarget.value)}>
+              {domains.map(({ name }) => (
+                <option key={name} value={name}>
+                  {shownHost(name)}
+                </option>
+              ))}
+            </select>
+          </>
+        )}
+      </div>
+      <span class="muted">/</span>
+      <input
+        type="text"
+        class={ignoresCase(domains, domain) ? 'lower-case' : undefined}
+        aria-label="Custom code"
+        aria-invalid={code.error !== undefined}
+        aria-describedby="code-note"
+        placeholder={isSeveral ? 'random codes' : 'optional code'}
+        autocomplete="off"
+        autocapitalize="off"
+        spellcheck={false}
+        value={code.value}
+        onInput={(event) => code.onChange(event.currentTarget.value)}
+      />
+    </div>
+  );
+}
+
+/** Asks whether the words after a URL are part of it. The URL is rejected until the user has answered. */
+function WordsQuestion({ value, onChange }: FieldProps): VNode | null {
+  const urls = splitUrls(value);
+  const url = urls.find((one) => wordsAfter(one) !== undefined);
+  if (url === undefined) return null;
+  const answer = (meant: string): void => onChange(urls.map((one) => (one === url ? meant : one)).join('\n'));
+  const [firstWord = ''] = url.split(/\s/);
+  return (
+    <Notice
+      tone="warn"
+      action={
+        <>
+          <Button onClick={() => answer(findUrls(url)[0] ?? firstWord)}>No, leave it out</Button>
+          <Button onClick={() => answer(url.replaceAll(/\s/g, encodeURI))}>Yes, keep it</Button>
+        </>
+      }
+    >
+      Is “<bdi>{wordsAfter(url)}</bdi>” part of the URL?
+    </Notice>
   );
 }

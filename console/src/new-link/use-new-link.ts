@@ -3,15 +3,16 @@ import { ShortlinkError } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import { defaultDomain, joinCode } from '@shortlink/client/codes.ts';
 import type { RefObject } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { isUnknownOutcome } from '../jobs/unknown-outcomes.ts';
-import { withUrl } from '../link/campaign.ts';
+import { withTypedCampaign, withUrl } from '../link/campaign.ts';
 import { draftFields } from '../link/draft.ts';
 import type { DraftField } from '../link/draft.ts';
 import { addTitles, useFetchedTitle } from '../link/fetch-title.ts';
 import { ignoresCase } from '../link/go-link-domains.ts';
 import { rememberCampaign } from '../link/recent-utm.ts';
 import { hasStatus } from '../state/api.ts';
+import { route, setParam } from '../state/route.ts';
 import { recall, remember } from '../state/storage.ts';
 import { useStore } from '../state/store.ts';
 import { useFieldErrors } from '../state/use-field-errors.ts';
@@ -24,7 +25,6 @@ import { blank, codeOf, createLinks, newLinkDraft, valuesOf } from './create-lin
 import type { Planned, Typed, Values } from './create-links.ts';
 import { copyCreated } from './created-links.tsx';
 import type { Created } from './created-links.tsx';
-import { usePrefill } from './prefill.ts';
 
 export interface NewLinkForm {
   readonly ref: RefObject<HTMLFormElement | null>;
@@ -48,6 +48,8 @@ export interface NewLinkForm {
   /** Reports a link that was restored instead of created. */
   readonly onRestored: (link: Api.Link) => Promise<void>;
 }
+
+const fields = ['url', 'title', 'code'] as const;
 
 /** The state of the form for new links. `onCleared` runs when a submission has succeeded entirely. */
 export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void): NewLinkForm {
@@ -117,4 +119,21 @@ export function useNewLink(domains: readonly Api.Domain[], onCleared: () => void
       refreshQueries();
     },
   };
+}
+
+/**
+ * Fills in the form for new links from `#/?url=…&title=…&code=…&domain=…`. The page for an unknown go link, the
+ * bookmarklet and the share target open that route. Moves the parameters into the form, so that a reload does not
+ * repeat them. `domain` alone filters the list.
+ */
+function usePrefill(): void {
+  const { params } = useStore(route);
+  useLayoutEffect(() => {
+    const given = fields.filter((name) => params.has(name));
+    if (given.length === 0) return;
+    const values = Object.fromEntries(given.map((name) => [name, params.get(name)?.replaceAll(/\p{Cc}+/gu, ' ')]));
+    const domain = params.get('domain');
+    newLinkDraft.set(withTypedCampaign({ ...newLinkDraft.value, ...values, ...(domain && { domain }) }));
+    for (const name of [...given, 'domain']) setParam(name);
+  }, [params]);
 }

@@ -5,13 +5,14 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { GuideLink } from '../setup/guide-link.tsx';
 import { api } from '../state/api.ts';
+import { useOwnerNames, withNames } from '../state/owner-names.ts';
 import { canAdminister, session } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
-import { useQuery } from '../state/use-query.ts';
+import { refreshQueries, useQuery } from '../state/use-query.ts';
+import { capitalize } from '../text/format.ts';
 import { Button } from '../ui/button.tsx';
 import { PageHeader } from '../ui/layout.tsx';
-import { Empty, Loaded } from '../ui/states.tsx';
-import { ExcessNotices } from './excess-notices.tsx';
+import { Empty, Loaded, Notice } from '../ui/states.tsx';
 import { InvitationDialog } from './invitation-dialog.tsx';
 import type { ShownInvitation } from './invitation-dialog.tsx';
 import { PeopleTable } from './people-table.tsx';
@@ -84,4 +85,28 @@ function NoPeople({ user }: { readonly user: Api.Session }): VNode {
       <code>auth.adminTokenFile</code>.
     </Empty>
   );
+}
+
+/** Names the keys and webhooks that have more access than those who set them up. */
+function ExcessNotices({ items }: { readonly items: readonly Api.RemainingAccess[] }): VNode {
+  const nameOf = useOwnerNames();
+  return (
+    <>
+      {items.map((item) => (
+        <Notice
+          key={item.message}
+          tone="warn"
+          action={canAdminister() ? <Button onClick={async () => takeOver(item)}>Take over</Button> : undefined}
+        >
+          {withNames(capitalize(item.message), nameOf)}. Take it over, or remove it from the{' '}
+          {item.kind === 'webhook' ? <a href="#/webhooks">webhooks</a> : <a href="#/api-keys">API keys</a>}.
+        </Notice>
+      ))}
+    </>
+  );
+}
+
+async function takeOver({ kind, id }: Api.RemainingAccess): Promise<void> {
+  await api[kind === 'webhook' ? 'updateWebhook' : 'updateApiKey']({ id, body: { takeOver: true } });
+  refreshQueries();
 }

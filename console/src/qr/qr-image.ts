@@ -2,7 +2,6 @@
 // Draws a QR code as SVG or on a canvas. Both use one layout, whose unit is the module.
 import type { Api } from '@shortlink/client';
 import { encode } from 'uqr';
-import { withResolution } from './png-resolution.ts';
 
 export type QrDesign = Api.QrDesign;
 export type QrFormat = 'png' | 'svg';
@@ -39,6 +38,10 @@ const printDpi = 300;
 const millimetersPerInch = 25.4;
 /** A canvas with this side takes 256 MiB. */
 const pixelsMax = 8192;
+
+/** The signature and the `IHDR` chunk, which always comes first. */
+const headerBytes = 33;
+const chunkBytes = 21;
 
 export function layoutOf(url: string, { correction, logo }: QrDesign): Layout {
   const { size, data } = encode(url, { ecc: logo === '' ? correction : 'H', border });
@@ -184,4 +187,32 @@ function luminance(color: string): number {
     const value = Number.parseInt(color.slice(1 + 2 * i, 3 + 2 * i), 16) / 255;
     return sum + weight * (value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4);
   }, 0);
+}
+
+/**
+ * Records the physical size of a PNG image in a `pHYs` chunk (https://www.w3.org/TR/png-3/#11pHYs). Layout programs
+ * place the image at this resolution.
+ */
+function withResolution(png: Uint8Array, pixelsPerMeter: number): Uint8Array<ArrayBuffer> {
+  const result = new Uint8Array(png.length + chunkBytes);
+  const view = new DataView(result.buffer);
+  result.set(png.subarray(0, headerBytes));
+  view.setUint32(headerBytes, 9);
+  result.set(new TextEncoder().encode('pHYs'), headerBytes + 4);
+  view.setUint32(headerBytes + 8, Math.round(pixelsPerMeter));
+  view.setUint32(headerBytes + 12, Math.round(pixelsPerMeter));
+  // The unit is the meter.
+  view.setUint8(headerBytes + 16, 1);
+  view.setUint32(headerBytes + 17, crc32(result.subarray(headerBytes + 4, headerBytes + 17)));
+  result.set(png.subarray(headerBytes), headerBytes + chunkBytes);
+  return result;
+}
+
+function crc32(bytes: Uint8Array): number {
+  let crc = -1;
+  for (const byte of bytes) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xed_b8_83_20 : 0);
+  }
+  return ~crc >>> 0;
 }

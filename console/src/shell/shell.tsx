@@ -5,21 +5,29 @@ import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { CriticalBanner, OutageBanner, useAvailability } from '../cluster/availability.tsx';
 import { JobPanel } from '../jobs/job-panel.tsx';
+import { isJobRunning } from '../jobs/jobs.ts';
 import { LinkPage } from '../link-page/link-page.tsx';
+import { hasUnsavedEdits } from '../link/link-form.tsx';
 import { RenewalNotice } from '../people/renewal-notice.tsx';
 import { useDomainUpdates } from '../state/domains.ts';
 import { route } from '../state/route.ts';
+import { accessNotice, followRole, session, signOut } from '../state/session.ts';
 import { useStore } from '../state/store.ts';
 import { allLinks } from '../state/team.ts';
+import { useQuery } from '../state/use-query.ts';
 import { workspaceOwner } from '../state/workspace.ts';
+import { capitalize } from '../text/format.ts';
+import { Button } from '../ui/button.tsx';
+import { Icon } from '../ui/icon.tsx';
 import { PageHeader } from '../ui/layout.tsx';
+import { Menu } from '../ui/menu.tsx';
+import { Notice } from '../ui/states.tsx';
 import { Toaster } from '../ui/toaster.tsx';
-import { AccessNotice } from './access-notice.tsx';
-import { AccountMenu } from './account-menu.tsx';
 import { Navigation, SystemTabs } from './navigation.tsx';
 import { pages } from './pages.ts';
-import { coversAllTeams, linkCodeAt, screenAt } from './screens.ts';
+import { coversAllTeams, linkCodeAt, screenAt, screensIn } from './screens.ts';
 import { TeamSwitcher } from './team-switcher.tsx';
+import { switchTheme } from './theme.ts';
 
 export function Shell({ user }: { readonly user: Api.Session }): VNode {
   const { path } = useStore(route);
@@ -73,4 +81,57 @@ function NotFound(): VNode {
   return (
     <PageHeader title="Page not found" subtitle="This page does not exist, or your role does not have access to it." />
   );
+}
+
+/** Follows changes of the user's role and teams. Unlike a toast, the notice is still there when they look up. */
+function AccessNotice(): VNode | null {
+  useQuery('role', followRole, { everyMs: 5000 });
+  const text = useStore(accessNotice);
+  if (text === undefined) return null;
+  return (
+    <div class="outage">
+      <Notice tone="warn" action={<Button onClick={() => accessNotice.set(undefined)}>Got it</Button>}>
+        {text}
+      </Notice>
+    </div>
+  );
+}
+
+function AccountMenu({ user }: { readonly user: Api.Session }): VNode {
+  const name = user.authentication ? user.name : 'Open access';
+  const role = user.authentication ? capitalize(user.role) : 'No authentication';
+  const screens = screensIn('account', user).map(({ path, label, icon }) => ({
+    label,
+    icon,
+    onSelect: () => location.assign(`#${path}`),
+  }));
+  return (
+    <div class="account">
+      <Menu
+        variant="quiet"
+        label={`Account: ${name}, ${role}`}
+        items={[
+          ...screens,
+          { label: 'Switch theme', icon: 'theme', onSelect: switchTheme },
+          user.authentication && { label: 'Sign out', icon: 'signOut', onSelect: confirmSignOut },
+        ]}
+      >
+        <Icon name="person" />
+        <span class="grow">
+          <strong class="truncate">{name}</strong> <small>{role}</small>
+        </span>
+      </Menu>
+    </div>
+  );
+}
+
+async function confirmSignOut(): Promise<void> {
+  const isInvited = session.value.user?.method === 'invitation';
+  const losses = [
+    isJobRunning() && 'stops the running task',
+    hasUnsavedEdits() && 'discards your unsaved changes',
+    isInvited && 'means that you need a new URL, from another device or an administrator, to sign in here again',
+  ];
+  const text = losses.filter(Boolean).join(' and ');
+  if (text === '' || confirm(`Signing out ${text}. Sign out?`)) await signOut();
 }
