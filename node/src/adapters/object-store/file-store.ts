@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
 import type { Stats } from 'node:fs';
-import { mkdir, open, rm, stat, unlink } from 'node:fs/promises';
+import { mkdir, open, readdir, rm, stat, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -33,7 +33,6 @@ import type {
 } from '../../ports/object-store.ts';
 import { runFileCall } from './file-calls.ts';
 import { fromFileError, isAbsent, systemCode } from './file-errors.ts';
-import { namesAfter } from './file-names.ts';
 import { pathExists, pruneDirectories, publish, syncDirectories } from './file-publish.ts';
 import { abortStale, FileUpload, sweep } from './file-upload.ts';
 
@@ -314,4 +313,38 @@ async function readRange(name: string, file: FileHandle, { offset, length }: Byt
     done += bytesRead;
   }
   return out;
+}
+
+/**
+ * Lists the objects under `root` whose names start with `prefix` and sort after `after`, in byte order. Hidden entries,
+ * symbolic links and devices are skipped.
+ */
+async function* namesAfter(root: string, prefix: string, after: string, directory = ''): AsyncGenerator<string> {
+  for (const key of await sortedEntries(root, directory)) {
+    if (key.endsWith('/')) {
+      const canMatch = key.startsWith(prefix) || prefix.startsWith(key);
+      const isBeforeCursor = key <= after && !after.startsWith(key);
+      if (canMatch && !isBeforeCursor) yield* namesAfter(root, prefix, after, key);
+    } else if (key.startsWith(prefix) && key > after) {
+      yield key;
+    }
+  }
+}
+
+/**
+ * Returns sorted paths relative to the root. A slash is appended to directory names before sorting, so that `a.b` sorts
+ * before `a/b`.
+ */
+async function sortedEntries(root: string, directory: string): Promise<string[]> {
+  try {
+    const entries = await readdir(join(root, directory), { withFileTypes: true });
+    return entries
+      .filter((entry) => !entry.name.startsWith('.') && (entry.isDirectory() || entry.isFile()))
+      .map((entry) => `${directory}${entry.name}${entry.isDirectory() ? '/' : ''}`)
+      .toSorted();
+  } catch (error) {
+    // The directory may have been removed concurrently, which happens when its last object is deleted.
+    if (directory !== '' && isAbsent(error)) return [];
+    throw error;
+  }
 }

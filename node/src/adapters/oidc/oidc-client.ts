@@ -2,6 +2,10 @@
 // Signs people in with openid-client. The provider is first contacted when someone signs in, and a failure is never
 // cached, so an outage affects only new sign-ins. ID tokens come directly from the token endpoint, so TLS authenticates
 // them in place of their signature (OpenID Connect Core 1.0, section 3.1.3.7).
+import { request as httpRequest } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import { getCACertificates } from 'node:tls';
 import { defined } from '@shortlink/common/assert.ts';
 import { bareIssuer, googleIssuer } from '@shortlink/common/people/user-ids.ts';
 import * as openid from 'openid-client';
@@ -10,8 +14,6 @@ import type { IdentityProvider, SignInSecrets, VerifiedIdentity } from '../../po
 import { explainFailure, isClientRejected, redirectUriFix } from './explain-failure.ts';
 import type { Step } from './explain-failure.ts';
 import { readOption } from './option-files.ts';
-import { newProviderFetch } from './provider-fetch.ts';
-import type { ProviderFetch } from './provider-fetch.ts';
 
 const secretMethods = { client_secret_post: openid.ClientSecretPost, client_secret_basic: openid.ClientSecretBasic };
 type SecretMethod = keyof typeof secretMethods;
@@ -35,6 +37,17 @@ interface Discovered {
 
 const timeoutSeconds = 10;
 const discoveryTtlMs = 60_000;
+
+interface FetchOptions {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: unknown;
+  readonly signal?: AbortSignal | undefined;
+}
+
+type ProviderFetch = (url: string, options: FetchOptions) => Promise<Response>;
+
+const responseMaxBytes = 1024 * 1024;
 
 export class OidcClient implements IdentityProvider {
   readonly #settings: OidcSettings;
@@ -190,4 +203,31 @@ export class OidcClient implements IdentityProvider {
       throw explainFailure(error, step, this.#settings);
     }
   }
+}
+
+/**
+ * The HTTP client for the identity provider. It replaces `fetch`, which cannot trust an additional CA, and bounds the
+ * size of responses. It follows no redirects.
+ */
+function newProviderFetch(privateCa: string | undefined): ProviderFetch {
+  const ca = privateCa === undefined ? undefined : [...getCACertificates(), privateCa];
+  return async (url, { method, headers, body, signal }) => {
+    const request = url.startsWith('https:') ? httpsRequest : httpRequest;
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(url, { method, headers, signal, ca }, resolve)
+        .on('error', reject)
+        .end(body instanceof URLSearchParams ? body.toString() : undefined);
+    });
+    const chunks: Buffer[] = [];
+    let size = 0;
+    for await (const chunk of response as AsyncIterable<Buffer>) {
+      size += chunk.length;
+      if (size > responseMaxBytes) throw new Error('the response is larger than 1 MiB');
+      chunks.push(chunk);
+    }
+    return new Response(size === 0 ? null : Buffer.concat(chunks), {
+      status: response.statusCode ?? 502,
+      headers: Object.entries(response.headersDistinct).map(([name, values = []]) => [name, values.join(', ')]),
+    });
+  };
 }

@@ -5,6 +5,7 @@
 import type { LookupAddress } from 'node:dns';
 import dns from 'node:dns/promises';
 import http from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';
@@ -12,7 +13,6 @@ import type { Readable } from 'node:stream';
 import { constants, createUnzip } from 'node:zlib';
 import type { HttpSender, OutboundRequest, SendFailure, SendResult } from '../../ports/http-sender.ts';
 import { addressPolicy } from './address-policy.ts';
-import { retryAfterMsOf } from './retry-after.ts';
 
 export interface SenderOptions {
   readonly allowedNetworks: readonly string[];
@@ -183,4 +183,21 @@ function failureOf(thrown: unknown): SendFailure {
   if (error.code === 'ENOTFOUND') return { kind: 'unknownHost', message: 'the host name does not exist' };
   const message = error.code === 'EPROTO' ? 'the TLS handshake failed' : error.message.slice(0, 200);
   return { kind: error instanceof ResolverFailure ? 'resolverFailed' : 'connectionFailed', message };
+}
+
+/**
+ * Returns the delay that a `Retry-After` header requests (RFC 9110, section 10.2.3). A date is compared with the
+ * response's own `Date`, because the server's clock may differ from ours.
+ */
+function retryAfterMsOf({ 'retry-after': value, date = '' }: IncomingHttpHeaders): number | undefined {
+  if (value === undefined) return undefined;
+  if (/^\d+(?:\.\d+)?$/.test(value)) return Math.ceil(Number(value) * 1000);
+  const atMs = parseHttpDate(value);
+  return atMs === undefined ? undefined : Math.max(0, atMs - (parseHttpDate(date) ?? Date.now()));
+}
+
+/** The obsolete asctime format names no time zone, but is also in GMT. */
+function parseHttpDate(text: string): number | undefined {
+  const ms = /^[A-Z][a-z]{2}/.test(text) ? Date.parse(text.endsWith('GMT') ? text : `${text} GMT`) : Number.NaN;
+  return Number.isNaN(ms) ? undefined : ms;
 }

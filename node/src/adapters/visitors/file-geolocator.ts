@@ -2,7 +2,6 @@
 import type { Geolocator } from '../../ports/geolocator.ts';
 import { WatchedFiles } from '../system/watched-files.ts';
 import { CountryDatabase } from './country-database.ts';
-import { countryHeaderReader } from './country-header.ts';
 import { TrustedProxies } from './trusted-proxies.ts';
 
 export interface GeolocatorOptions {
@@ -11,6 +10,9 @@ export interface GeolocatorOptions {
   readonly countryHeader?: string;
   readonly trustedProxies: readonly string[];
 }
+
+/** Cloudflare sends XX for an unknown country and T1 for Tor. ZZ is the unknown region of Unicode's CLDR. */
+const knownCountry = /^(?!XX|ZZ)[A-Z]{2}$/;
 
 /**
  * Looks up countries in an MMDB file, which is reloaded when it changes. A missing or damaged file is reported but is
@@ -56,4 +58,15 @@ export class FileGeolocator implements Geolocator {
   stop(): void {
     this.#watched?.stop();
   }
+}
+
+/** Returns a function that reads the country from a request head. `name` is a valid `redirect.countryHeader`. */
+function countryHeaderReader(name: string): (head: string) => string | undefined {
+  const field = new RegExp(`\r\n${name}:([^\r]*)`, 'gi');
+  return (head) => {
+    // If a proxy appends its value instead of replacing the header, the earlier values are the visitor's own.
+    const values = [...head.matchAll(field)].at(-1)?.[1];
+    const code = values?.split(',').at(-1)?.trim().toUpperCase();
+    return code !== undefined && knownCountry.test(code) ? code : undefined;
+  };
 }
