@@ -3,7 +3,7 @@
 import { CliError, systemFailure } from '@shortlink/common/cli/exit-codes.ts';
 import { clearProgress, showProgress } from '@shortlink/common/cli/io.ts';
 import type { Io } from '@shortlink/common/cli/io.ts';
-import { visibleText } from '@shortlink/common/cli/visible-text.ts';
+import { jsonLine, visibleText } from '@shortlink/common/cli/visible-text.ts';
 import { counted } from '@shortlink/common/text/plural.ts';
 import type { ImportOwners } from '@shortlink/importer/import-owners.ts';
 import { describe } from '@shortlink/importer/model/messages.ts';
@@ -11,9 +11,8 @@ import { ImportError } from '@shortlink/importer/model/source.ts';
 import type { ImportFile, Parsers, ReadOptions } from '@shortlink/importer/model/source.ts';
 import { openImport } from '@shortlink/importer/open-import.ts';
 import { changeNotices, hostNotices, runImport } from '@shortlink/importer/run-import.ts';
-import type { ImportOptions, ImportSummary } from '@shortlink/importer/run-import.ts';
+import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/importer/run-import.ts';
 import { cliWording, errorText } from './import-advice.ts';
-import { ImportReport } from './import-report.ts';
 import { withInputFile } from './input-file.ts';
 import type { InputOptions } from './input-file.ts';
 
@@ -54,6 +53,9 @@ interface Committed {
 
 const ignoredTotalsNotice =
   'existing links keep their click totals, because the file may include the clicks counted here; pass --columns clicks=COLUMN to replace the imported totals';
+
+/** The text report of an update holds back this many lines, so that the links that were edited here come first. */
+const heldMax = 100_000;
 
 /** @throws CliError */
 export async function importFile(io: Io, destination: Destination, importing: ImportRequest): Promise<void> {
@@ -161,4 +163,40 @@ export async function importOnce(
     if (written !== undefined) io.out(written.text);
   }
   return { ...summary, isIncomplete: isIncomplete() };
+}
+
+/** Prints the rows of an import's report as they arrive, so that memory use does not grow with the file. */
+class ImportReport {
+  readonly #io: Io;
+  readonly #isJson: boolean;
+  readonly #isUpdate: boolean;
+  readonly #held: string[] = [];
+  #isEmpty = true;
+
+  constructor(io: Io, { isJson, onConflict }: { readonly isJson: boolean; readonly onConflict: string }) {
+    this.#io = io;
+    this.#isJson = isJson;
+    this.#isUpdate = onConflict === 'update';
+  }
+
+  add(report: RowReport): void {
+    const { line, status, code, message, editedHere } = report;
+    if (this.#isJson) {
+      this.#io.out(`${this.#isEmpty ? '{"rows": [' : ','}${jsonLine(report)}`);
+      this.#isEmpty = false;
+      return;
+    }
+    const text = visibleText(`line ${line}: ${status}${code === undefined ? '' : ` ${code}`}: ${message}`);
+    if (!this.#isUpdate || editedHere === true) this.#io.out(text);
+    else if (this.#held.push(text) === heldMax) this.flush();
+  }
+
+  flush(): void {
+    for (const text of this.#held.splice(0)) this.#io.out(text);
+  }
+
+  /** Completes the JSON object with the fields that follow its rows. */
+  endJson(fields: object): void {
+    this.#io.out(`${this.#isEmpty ? '{"rows": [' : ''}], ${jsonLine(fields).slice(1)}`);
+  }
 }

@@ -13,7 +13,6 @@ import { connectable } from './layout.ts';
 import { withDevLive } from './live-address.ts';
 import type { DevNode } from './node-directories.ts';
 import { createDevCache } from './resp.ts';
-import { stopSignal } from './stop-signal.ts';
 
 const pollMs = 100;
 /** Once one node accepts writes, wait this long for the others before printing `ready`. */
@@ -32,6 +31,19 @@ interface Extras {
   /** Sample links and clicks. */
   readonly demo?: boolean;
 }
+
+interface Stop {
+  readonly signal: AbortSignal;
+  readonly requested: Promise<void>;
+  /** Aborted by a second signal, after which the nodes are killed. */
+  readonly force: AbortSignal;
+}
+
+/**
+ * Signals within this interval count as one, because npx and make forward the Ctrl-C that this process has already
+ * received.
+ */
+const sameSignalMs = 1000;
 
 /**
  * Runs each node as a child process of `program`, and stops them all on a signal.
@@ -211,4 +223,24 @@ async function endWithin(child: Child, force: AbortSignal): Promise<void> {
   if (child.end() !== undefined) return;
   child.signal('SIGKILL');
   await child.ended;
+}
+
+/** Handles Ctrl-C in `shortlink dev`. The first Ctrl-C stops the nodes gracefully, and a second Ctrl-C kills them. */
+function stopSignal(io: Io): Stop {
+  const first = new AbortController();
+  const second = new AbortController();
+  const requested = Promise.withResolvers<void>();
+  let firstAtMs = 0;
+  const onSignal = (): void => {
+    if (!first.signal.aborted) {
+      firstAtMs = performance.now();
+      io.err('stopping the nodes; press Ctrl-C again to kill them');
+      first.abort();
+      requested.resolve();
+    } else if (performance.now() - firstAtMs >= sameSignalMs) {
+      second.abort();
+    }
+  };
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, onSignal);
+  return { signal: first.signal, requested: requested.promise, force: second.signal };
 }
