@@ -1,4 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { firstLevel } from '@shortlink/common/levels.ts';
+import {
+  banLevel,
+  cacheLevel,
+  clockLevel,
+  domainHostLevel,
+  domainLevel,
+  regionLevel,
+  reshardingLevel,
+  signedTokenLevel,
+} from '../stored-levels.ts';
 import { applyBanCommand } from './apply-bans.ts';
 import { applyCacheCommand } from './apply-caches.ts';
 import { applyClockCommand } from './apply-clock.ts';
@@ -16,9 +27,8 @@ import {
   planResharding,
 } from './apply-resharding.ts';
 import { denyTokens } from './apply-revocations.ts';
-import { levelOf } from './cluster-map.ts';
+import { levelOf, stoppingBanLevel } from './cluster-map.ts';
 import type { ClusterMap } from './cluster-map.ts';
-import { levelOfCommand } from './command-level.ts';
 import { advancedToken, noHistoryToken } from './history-token.ts';
 import type { AdvanceHistory } from './history-token.ts';
 import { initialize } from './initialize.ts';
@@ -113,4 +123,41 @@ function applyChange(state: MetaState, map: ClusterMap, command: Change): Outcom
 function advanceHistory(state: MetaState, epoch: number, command: AdvanceHistory): Outcome {
   const historyToken = advancedToken(state.historyToken ?? noHistoryToken, command);
   return { state: { ...state, historyToken }, result: { ok: true, epoch, historyToken } };
+}
+
+/** Returns the lowest feature level at which applying the command can have an effect. */
+function levelOfCommand(command: MetaCommand): number {
+  switch (command.type) {
+    case 'denyTokens':
+      return signedTokenLevel;
+    case 'putCache':
+    case 'deleteCache':
+    case 'assignCache':
+    case 'claimCache':
+      return cacheLevel;
+    case 'putDomain':
+    case 'deleteDomain':
+      return domainLevel;
+    case 'planSuccession':
+      return reshardingLevel;
+    case 'putNode':
+      return command.node.region === undefined ? firstLevel : regionLevel;
+    case 'setRegions':
+      return regionLevel;
+    case 'setBan':
+      return command.ban.stopsLinks === undefined ? banLevel : stoppingBanLevel;
+    case 'recordTime':
+    case 'confirmClock':
+    case 'correctClock':
+      return clockLevel;
+    case 'renameDomain':
+    case 'updateDomainSite':
+    case 'forgetDomain':
+    case 'recordPublicHost':
+    case 'recordSharedHost':
+    case 'releaseHost':
+      return domainHostLevel;
+    default:
+      return firstLevel;
+  }
 }
