@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
 import { LoadHistory } from '../../core/balance/load-history.ts';
 import type { ShardTrend } from '../../core/balance/load-history.ts';
 import type { ClusterMap } from '../../core/cluster/cluster-map.ts';
 import { readerLags } from '../../core/cluster/group-view.ts';
 import type { GroupObservation, ReaderLag } from '../../core/cluster/group-view.ts';
+import type { ClusterLiveness } from '../../core/cluster/liveness.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
 import type { PlannedAction } from '../../core/cluster/membership-action.ts';
 import { planMembership } from '../../core/cluster/membership-plan.ts';
@@ -24,7 +25,6 @@ import { DrainUploads } from './drain-uploads.ts';
 import type { DrainInput } from './drain-uploads.ts';
 import { encodeGroupCommand } from './group-control.ts';
 import type { GroupCommand } from './group-control.ts';
-import { RemovalNotices } from './removal-notices.ts';
 import { isMetaResults, isObservation } from './response-shapes.ts';
 import type { LeaderView } from './ring-watch.ts';
 import { TransferPauses } from './transfer-pauses.ts';
@@ -231,4 +231,28 @@ function removesOneOf(nodes: ReadonlySet<NodeId>, { action }: PlannedAction): bo
 function hasSameMembers(now: ClusterMap | undefined, before: ClusterMap): boolean {
   if (now?.epoch === before.epoch) return true;
   return now?.nodes === before.nodes && now.meta === before.meta && now.shards === before.shards;
+}
+
+/**
+ * Keeps a draining node in the cluster for at least `cluster.removalNoticeMs`. The node reports immediately that it is
+ * not ready, but load balancers need time to notice, and a removed node cannot serve the requests that they still send.
+ * The meta group leader keeps this state in memory, so a new leader restarts the wait.
+ */
+class RemovalNotices {
+  readonly #noticeMs: number;
+  readonly #sinceMs = new Map<NodeId, number>();
+
+  /** @param noticeMs the delay. With 0, nodes are removed immediately. */
+  constructor(noticeMs: number) {
+    this.#noticeMs = noticeMs;
+  }
+
+  /** Returns the nodes that must not be removed yet. An unresponsive node serves no requests, so it need not wait. */
+  stayingNodes(map: ClusterMap, { nodes }: ClusterLiveness, nowMs: number): ReadonlySet<NodeId> {
+    const draining = map.nodes.filter(({ state }) => state === 'draining').map(({ id }) => id);
+    for (const id of this.#sinceMs.keys()) if (!draining.includes(id)) this.#sinceMs.delete(id);
+    for (const id of draining) if (!this.#sinceMs.has(id)) this.#sinceMs.set(id, nowMs);
+    const isServing = (id: NodeId): boolean => nodes.some((node) => node.id === id && node.state === 'ALIVE');
+    return new Set(draining.filter((id) => isServing(id) && nowMs - (this.#sinceMs.get(id) ?? nowMs) < this.#noticeMs));
+  }
 }

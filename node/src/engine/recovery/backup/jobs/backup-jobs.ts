@@ -8,6 +8,7 @@
 //
 // A verification can take days, so it has its own lane, pauses while a backup runs, and saves its position.
 import type { HealthProblem } from '@shortlink/common/admin/health-states.ts';
+import { dayMs } from '@shortlink/common/durations.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
 import type { ClusterId, ShardId } from '@shortlink/common/ids.ts';
@@ -16,6 +17,7 @@ import { backupHealth, backupProblem, dueJob } from '../../../../core/backup/bac
 import { currentJob, messageMaxLength, withJob, withJobChanged } from '../../../../core/backup/backup-state.ts';
 import type { BackupJob, BackupState, JobLane } from '../../../../core/backup/backup-state.ts';
 import { isRetentionHeld } from '../../../../core/cluster/retention-hold.ts';
+import type { Clock } from '../../../../ports/clock.ts';
 import { callWithin, readWithin } from '../../../../ports/deadline.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { ChunkContext } from '../../../cold/base/chunk-context.ts';
@@ -26,7 +28,6 @@ import { BackupError } from './backup-ports.ts';
 import type { BackupPorts, JobRun } from './backup-ports.ts';
 import { createBackup } from './create-backup.ts';
 import { deleteBackup, pruneBackups } from './prune-backups.ts';
-import { ReplacementBackoff } from './replacement-backoff.ts';
 import { SharedState } from './shared-state.ts';
 import { verifyBackup } from './verify-backup.ts';
 
@@ -37,6 +38,9 @@ const resumeAfterMs = 5000;
 /** A job that keeps being interrupted, or that crashes its node, fails after this many attempts without progress. */
 const attemptsMax = 10;
 const timeoutMs = 10_000;
+
+const firstDelayMs = 60_000;
+const resetAfterMs = dayMs;
 
 class TakenOverError extends Error {
   override readonly name = 'TakenOverError';
@@ -236,4 +240,25 @@ export class BackupJobs {
 /** Ignores a failure to save progress, which should not stop the copy. */
 function unlessUnavailable(error: unknown): void {
   if (!(error instanceof ServiceError)) throw error;
+}
+
+/** Delays repeated replacements of a doubtful backup. Each reads all data, and some faults affect every new backup. */
+class ReplacementBackoff {
+  readonly #clock: Clock;
+  #delayMs = 0;
+  #untilMs = -Infinity;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get isWaiting(): boolean {
+    return this.#clock.monotonicMs() < this.#untilMs;
+  }
+
+  replaced(): void {
+    const nowMs = this.#clock.monotonicMs();
+    this.#delayMs = nowMs - this.#untilMs > resetAfterMs ? firstDelayMs : Math.min(2 * this.#delayMs, resetAfterMs);
+    this.#untilMs = nowMs + this.#delayMs;
+  }
 }
