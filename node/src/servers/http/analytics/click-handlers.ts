@@ -13,8 +13,12 @@ import { incompleteExport } from '../../../services/links/search/incomplete-expo
 import { hasScope, missingPermission } from '../../auth/authorization.ts';
 import { JsonText, StreamedText } from '../request/handler.ts';
 import type { Context, Handlers } from '../request/handler.ts';
+import { setWarningHeader } from '../request/warning-header.ts';
 import { downloadHeaders, exportPage, exportPieces } from './click-export.ts';
-import { withQueryWarnings } from './query-warnings.ts';
+
+const warningsMax = 10;
+/** Proxies limit the size of response headers. */
+const warningMaxLength = 500;
 
 export function clickHandlers(clicks: ClickService, shortUrls: ShortUrls): Handlers<typeof clickOperations> {
   return {
@@ -129,5 +133,26 @@ export function statsJson(stats: ClickStats) {
     counting,
     partial,
     clicksHeld: stats.clicksHeld,
+  };
+}
+
+/**
+ * Adds the warnings of a query, such as that its link is an alias, to a JSON response. A file has no place for them, so
+ * a header has the first.
+ */
+function withQueryWarnings<Input, Output extends object>(
+  handle: (input: Input, context: Context) => Promise<Output>,
+): (input: Input, context: Context) => Promise<Output> {
+  return async (input, context) => {
+    const warnings = new Set<string>();
+    const onWarning = (message: string): void => {
+      if (warnings.size < warningsMax) warnings.add(message.slice(0, warningMaxLength));
+    };
+    const output = await handle(input, { ...context, options: { ...context.options, onWarning } });
+    const [first] = warnings;
+    if (first === undefined) return output;
+    if (!(output instanceof JsonText || output instanceof StreamedText)) return { ...output, warnings: [...warnings] };
+    setWarningHeader(context, [first]);
+    return output;
   };
 }

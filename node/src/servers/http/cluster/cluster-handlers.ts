@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Implements the cluster status and the administration of nodes and shards.
+import type { Json } from '@shortlink/api/operation.ts';
+import type { health } from '@shortlink/api/resources/cluster-status.ts';
 import type { clusterOperations } from '@shortlink/api/resources/cluster.ts';
 import { formatTimestamp } from '@shortlink/api/timestamp.ts';
+import { healthStates } from '@shortlink/common/admin/health-states.ts';
+import type { ClusterProblem, HealthState } from '@shortlink/common/admin/health-states.ts';
 import { auditStatus } from '../../../services/admin/audit-log/audit-status.ts';
 import type { EventService } from '../../../services/admin/audit-log/events.ts';
-import { clusterProblems } from '../../../services/admin/cluster/cluster-health.ts';
+import { clusterProblems, healthStatus } from '../../../services/admin/cluster/cluster-health.ts';
 import type { AdminService } from '../../../services/admin/cluster/nodes.ts';
 import type { Handlers } from '../request/handler.ts';
 import { clusterJson } from './cluster-json.ts';
-import { healthJson } from './health-json.ts';
 
 export function clusterHandlers(
   admin: AdminService,
@@ -46,5 +49,17 @@ export function clusterHandlers(
       admin.order({ type: 'release', nodeId: id }, body.operatorEpoch, options),
     hastenNode: async ({ id, body }, { options }) =>
       admin.order({ type: 'hasten', nodeId: id }, body.operatorEpoch, options),
+  };
+}
+
+/** Only administrators may read the names and errors of backups. */
+function healthJson(problems: readonly ClusterProblem[], isAdmin: boolean): Json<typeof health> {
+  return {
+    status: healthStatus(problems),
+    problems: problems.map(({ reason, message, nodes }) => {
+      const { severity, affects, meaning }: HealthState = healthStates[reason];
+      const isVisible = isAdmin || affects.some((work) => work !== 'backups');
+      return { reason, severity, affects, meaning, nodes, ...(isVisible && { message }) };
+    }),
   };
 }

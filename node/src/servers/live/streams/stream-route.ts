@@ -6,6 +6,7 @@
 import type { ServerResponse } from 'node:http';
 import { errorKinds, ServiceError } from '@shortlink/common/errors.ts';
 import { uncached } from '@shortlink/common/links/cache-control.ts';
+import type { StreamPage } from '../../../services/data/streams/stream-page.ts';
 import { TtlRefresher } from '../../../services/data/streams/ttl-refresher.ts';
 import type { Caller } from '../../../services/shared/dependencies.ts';
 import { endResponse } from '../../shared/end-response.ts';
@@ -13,9 +14,11 @@ import { checkParameterNames } from '../../shared/parameter-names.ts';
 import { acceptsOnlyEvents, respondWithRetry } from '../event-source.ts';
 import type { LiveRequest, LiveRoute } from '../live-route.ts';
 import { sendPieces } from './body.ts';
-import { longPoll } from './long-poll.ts';
+import { nextCursor } from './cursor.ts';
+import { livePages } from './live-pages.ts';
 import { readNumbered } from './numbered-read.ts';
-import { describeStream, readOnce } from './read-stream.ts';
+import { startOf } from './offset.ts';
+import { describeStream, pageHeaders, pageResponse, readOnce } from './read-stream.ts';
 import { closesStream } from './request-headers.ts';
 import { failureResponse, Rejection } from './response.ts';
 import type { StreamResponse } from './response.ts';
@@ -137,4 +140,26 @@ async function send(
   if (!isLong) return endResponse(message, response, body, stopping);
   await sendPieces(response, body.pieces, { timers, isAllowed });
   if (!response.destroyed) response.end();
+}
+
+/** Responds as soon as there are messages, or with 204 after the timeout. */
+async function longPoll(
+  tools: StreamTools,
+  { name, actor, query, isAllowed }: StreamRequest,
+  response: ServerResponse,
+): Promise<StreamResponse> {
+  const { clock, random, pollMs } = tools;
+  const cursor = nextCursor(query.get('cursor'), clock.nowMs(), random);
+  const headersOf = (page: StreamPage) => ({
+    ...pageHeaders(page),
+    'stream-cursor': cursor,
+    'cache-control': 'private, no-cache',
+  });
+  let last: StreamPage | undefined;
+  const start = startOf(query);
+  for await (const page of livePages(tools, { name, actor, start, response, isAllowed, limitMs: pollMs })) {
+    if (page.messages.length > 0) return pageResponse(tools, name, page, headersOf(page));
+    last = page;
+  }
+  return { status: 204, headers: last === undefined ? {} : headersOf(last) };
 }
