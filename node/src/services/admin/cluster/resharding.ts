@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists shards with their load, and begins or cancels splits and merges.
 import type {
+  Resharding,
   ReshardingEvent,
   ShardListing,
   ShardSummary,
@@ -9,18 +10,19 @@ import type {
 import { assert } from '@shortlink/common/assert.ts';
 import { equalBytes } from '@shortlink/common/bytes.ts';
 import { ServiceError } from '@shortlink/common/errors.ts';
-import type { ShardId } from '@shortlink/common/ids.ts';
+import type { NodeId, ShardId } from '@shortlink/common/ids.ts';
+import { awaitedNodes, waitingAfterMs } from '../../../core/cluster/awaited-nodes.ts';
 import type { ClusterEvent, ClusterEventKind } from '../../../core/cluster/cluster-event.ts';
 import type { ClusterMap, Resharding as RunningResharding, ShardInfo } from '../../../core/cluster/cluster-map.ts';
 import type { ReshardingPlan } from '../../../core/cluster/meta-commands.ts';
-import { describeKey } from '../../../core/cluster/resharding-steps.ts';
-import type { AdminRequest, AdminResponse, LoadReport } from '../../../ports/admin.ts';
+import { describeKey, describeResharding } from '../../../core/cluster/resharding-steps.ts';
+import type { AdminRequest, AdminResponse, LoadReport, ReshardingProgress } from '../../../ports/admin.ts';
 import { shortened } from '../../../ports/deadline.ts';
+import type { RingReport } from '../../../ports/ring-report.ts';
 import type { CallOptions, Shards } from '../../../ports/shards.ts';
 import type { ServiceDependencies, WriteOptions } from '../../shared/dependencies.ts';
 import { currentMap } from '../../shared/find-shard.ts';
 import { sendAdminRequest } from './admin-request.ts';
-import { summarizeResharding } from './resharding-summary.ts';
 
 /** `split` and `merge` return the ID of the operation, even if it was already running. Failures are ServiceErrors. */
 export interface ReshardingService {
@@ -39,6 +41,9 @@ const eventKinds: Partial<Record<ClusterEventKind, ReshardingEvent['kind']>> = {
   successionCompleted: 'completed',
   successionAbandoned: 'abandoned',
 };
+
+/** A healthy split shows no progress while it writes a slice, for up to a minute. After this time, it is stalled. */
+const estimateValidMs = 120_000;
 
 export function newReshardingService({
   shards,
@@ -118,4 +123,33 @@ function summaryOf(map: ClusterMap, { id, start, end }: ShardInfo, report: LoadR
 function eventOf({ id, kind, shard, reason }: ClusterEvent): readonly ReshardingEvent[] {
   const known = eventKinds[kind];
   return known === undefined || shard === undefined ? [] : [{ id, reshardingId: shard, kind: known, message: reason }];
+}
+
+/**
+ * Describes a running split or merge: its progress, or what it is waiting for. Returns undefined if none is running.
+ */
+function summarizeResharding(
+  map: ClusterMap,
+  progress: ReshardingProgress | undefined,
+  ring: RingReport | undefined,
+): Resharding | undefined {
+  if (map.succession === undefined) return undefined;
+  const { id, isAutomatic } = map.succession;
+  const stalledMs = ring?.reshardingTimes?.id === id ? ring.reshardingTimes.stalledMs : 0;
+  const waitingFor = ring && obstacleOf(map, ring, stalledMs);
+  const known = { id, description: describeResharding(map.succession), isAutomatic, waitingFor };
+  if (progress?.id !== id) return known;
+  const { phase, share, remainingMs } = progress;
+  const hasEstimate = remainingMs !== undefined && waitingFor === undefined && stalledMs <= estimateValidMs;
+  const remainingSeconds = hasEstimate ? Math.ceil(remainingMs / 1000) : undefined;
+  return { ...known, phase, percent: Math.min(99, Math.floor(100 * share)), remainingSeconds };
+}
+
+function obstacleOf(map: ClusterMap, { nodes }: RingReport, stalledMs: number): string | undefined {
+  const nameOf = (id: NodeId): string => map.nodes.find((node) => node.id === id)?.name ?? id;
+  const awaited = awaitedNodes(map, nodes, stalledMs);
+  if (awaited.length > 0) return awaited.map(({ id, state }) => `node ${nameOf(id)} (${state})`).join(' and ');
+  const failing = nodes.find(({ state, storeProblem }) => state === 'ALIVE' && storeProblem !== undefined);
+  if (failing === undefined || stalledMs <= waitingAfterMs) return undefined;
+  return `the object store (unavailable to node ${nameOf(failing.id)})`;
 }

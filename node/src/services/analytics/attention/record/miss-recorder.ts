@@ -13,6 +13,8 @@ import type { BufferOptions } from '../../../data/series/batch-buffer.ts';
 import { newCountBuffer } from '../../../data/series/count-buffer.ts';
 import type { CountBuffer } from '../../../data/series/count-buffer.ts';
 import { changeRecords } from '../../../records/record-batches.ts';
+import { newRecordStore } from '../../../records/records.ts';
+import { linearizable } from '../../../shared/dependencies.ts';
 import type { ServiceDependencies } from '../../../shared/dependencies.ts';
 import { currentMap, shardOfCode } from '../../../shared/find-shard.ts';
 import { turnedAwaySeries } from '../../../shared/link-series.ts';
@@ -21,11 +23,11 @@ import { afterFlushDelay } from '../../click-storage/flush-delay.ts';
 import type { FlushTimes } from '../../click-storage/flush-delay.ts';
 import { lastVersions } from '../../clicks/record/fallback-visits.ts';
 import type { Visitor } from '../../visitors/visitors.ts';
-import { entryId, listedDays, utcDayOf } from '../storage/attention-records.ts';
+import { entryId, listedDays, unknownCodeRecords, unknownCodesId, utcDayOf } from '../storage/attention-records.ts';
 import { FrequentCodes } from './frequent-codes.ts';
+import type { TrackedCode } from './frequent-codes.ts';
 import { formMiss, sampleWeight } from './misses.ts';
 import type { LinkMiss, MissKind } from './misses.ts';
-import { storeUnknownCodes } from './store-unknown-codes.ts';
 
 interface MissOptions extends ServiceDependencies, FlushTimes, Pick<BufferOptions, 'metrics'> {
   readonly keepDays: number;
@@ -37,6 +39,10 @@ const linksMax = 10_000;
 const bufferMaxBytes = 16 * 2 ** 20;
 const linksPerStep = 250;
 const stepMaxMs = 2000;
+
+/** A path may contain a secret, so it stays in memory until one node has seen it this often. */
+const seenMin = 3;
+const codesPerDay = 100;
 
 export class MissRecorder {
   readonly #options: MissOptions;
@@ -167,4 +173,43 @@ export class MissRecorder {
 
 function domainOf(code: string): string {
   return splitCode(code).domain ?? defaultDomain;
+}
+
+/**
+ * Moves pending requests into today's record of a domain. Those of a code that does not rank high enough stay pending,
+ * so that it can overtake the stored ones later.
+ * @throws ServiceError, also if another node has changed the record meanwhile
+ */
+async function storeUnknownCodes(
+  dependencies: ServiceDependencies & { readonly keepDays: number },
+  domain: string,
+  codes: readonly TrackedCode[],
+  options: CallOptions,
+): Promise<void> {
+  const store = newRecordStore(dependencies, unknownCodeRecords);
+  const today = utcDayOf(dependencies.clock.nowMs());
+  const id = unknownCodesId(domain, today);
+  const stored = await store.get(id, linearizable(options));
+  const counts = new Map(stored?.value.map((one) => [one.path, one]));
+  const additions = codes
+    .map((tracked) => ({ tracked, ...tracked, path: splitCode(tracked.code).path }))
+    .filter(({ seen, path }) => seen >= seenMin || counts.has(path));
+  for (const { path, pending, pendingScripted } of additions) {
+    const { requests = 0, scripted = 0 } = counts.get(path) ?? {};
+    counts.set(path, { path, requests: requests + pending, scripted: scripted + pendingScripted });
+  }
+  const value = [...counts.values()].sort((a, b) => b.requests - a.requests).slice(0, codesPerDay);
+  const kept = new Set(value.map(({ path }) => path));
+  const accepted = additions.filter(({ path }) => kept.has(path));
+  if (accepted.length === 0) return;
+  const expiresAtMs = (today + listedDays(dependencies.keepDays)) * dayMs;
+  await store.put(id, value, { ...options, ifRevision: stored?.revision ?? 0, expiresAtMs }).catch((error: unknown) => {
+    // The write may have been applied, and repeating it would count the requests twice.
+    if (asServiceError(error).kind !== 'timeout') throw error;
+  });
+  // More requests may have arrived during the write.
+  for (const { tracked, pending, pendingScripted } of accepted) {
+    tracked.pending -= pending;
+    tracked.pendingScripted -= pendingScripted;
+  }
 }

@@ -27,9 +27,9 @@ import { linkOfSeries } from '../../../shared/link-series.ts';
 import { firstKeptDay } from '../../click-storage/click-series.ts';
 import { entriesBySeries } from '../../click-storage/segment-entries.ts';
 import { rangesPerRead, StoredClicks, unfolded } from '../../click-storage/stored-clicks.ts';
+import { batchesOf } from './batches.ts';
 import { seriesFolds } from './fold-series.ts';
 import type { RowPolicy } from './merge-rows.ts';
-import { SegmentSlices } from './segment-slices.ts';
 
 export interface FoldTools extends Pick<ServiceDependencies, 'shards' | 'clock' | 'random'> {
   readonly keepDays: number;
@@ -53,6 +53,14 @@ const foldsPerPartitionMax = 16;
 const seriesPerBatch = 50;
 /** A segment whose slot is this much older than the last fold is late. */
 const lateAfterMs = 60_000;
+
+interface Listed extends Pick<RecordEntry, 'id' | 'revision'> {
+  readonly bytes: number;
+}
+
+/** A forwarded read must fit into one peer frame. */
+const readMaxBytes = 2 * 1024 * 1024;
+const bytesOf = ({ bytes }: Listed): number => bytes;
 
 /** Returns the options of one read or write of a fold. */
 export function foldOptions(clock: Clock): QueryOptions {
@@ -188,4 +196,50 @@ function purgeMarker(tools: FoldTools, series: string): Command[] {
   if (link === undefined) return [];
   const marker = { key: recordSuffix('linkPurge', link.code), value: emptyBytes, expiresAtMs: undefined };
   return [{ type: 'writeRecord', dedup: ownDedup(tools), ...marker, ifRevision: undefined }];
+}
+
+/**
+ * Divides the segments of a fold into slices that fit in memory. A long backlog is not scanned for each slice: one scan
+ * keeps the names of its segments, and each slice reads its own by key.
+ */
+class SegmentSlices {
+  readonly #maxBytes: number;
+  readonly #listed: Listed[] = [];
+  /** Undefined once the segments exceed one slice. */
+  #segments: RecordEntry[] | undefined = [];
+  #bytes = 0;
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
+  }
+
+  add(segment: RecordEntry): void {
+    const { id, revision, value } = segment;
+    this.#listed.push({ id, revision, bytes: value.length });
+    this.#bytes += value.length;
+    if (this.#bytes > this.#maxBytes) this.#segments = undefined;
+    this.#segments?.push(segment);
+  }
+
+  /** Yields the slices in the order of their revisions, without segments that another fold has deleted meanwhile. */
+  async *read(
+    stored: StoredClicks,
+  ): AsyncGenerator<{ readonly segments: readonly RecordEntry[]; readonly isLast: boolean }> {
+    if (this.#segments !== undefined) {
+      yield { segments: this.#segments, isLast: true };
+      return;
+    }
+    const slices = batchesOf(
+      this.#listed.toSorted((a, b) => a.revision - b.revision),
+      this.#maxBytes,
+      bytesOf,
+    );
+    for (const slice of slices) {
+      const segments: RecordEntry[] = [];
+      for (const part of batchesOf(slice, readMaxBytes, bytesOf))
+        for (const segment of await stored.records(part.map(({ id }) => recordSuffix('clickSegment', id))))
+          if (segment !== undefined) segments.push(segment);
+      yield { segments, isLast: slice === slices.at(-1) };
+    }
+  }
 }

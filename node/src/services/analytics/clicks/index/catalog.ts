@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes the contents of the click index: its series with their links, and the terms to which cells refer. All of them
 // are read from the file when they are needed.
+import { defined } from '@shortlink/common/assert.ts';
 import type { Revision } from '@shortlink/common/ids.ts';
 import type { ClickPosition } from '../../../../core/statemachine/rows/click-position.ts';
 import { clusterSeriesId } from '../../../../ports/click-store.ts';
-import type { ClickStore } from '../../../../ports/click-store.ts';
+import type { ClickStore, StoredList } from '../../../../ports/click-store.ts';
 import { linkOfSeries, linkSeries } from '../../../shared/link-series.ts';
 import { overviewSeries } from '../../click-storage/click-series.ts';
 import type { KindCounts } from '../../click-storage/click-series.ts';
 import { LinkPages } from './link-pages.ts';
 import { encodeTotals, withoutSeries } from './part-format.ts';
-import { TermList } from './term-list.ts';
 
 /** Describes the parts of a series, and is stored with them. */
 export interface RowCopy {
@@ -55,6 +55,8 @@ export const clusterSeries: string = overviewSeries(undefined);
 const clusterLink = { code: '', createRevision: 0 };
 /** The memory that a report takes for each term. */
 const termBytes = { referrer: 9, other: 200 } as const;
+
+const cachedMax = 10_000;
 
 export function isIndexed(series: string): boolean {
   return series === clusterSeries || linkOfSeries(series) !== undefined;
@@ -152,4 +154,41 @@ function decodeSeries(state: string, seriesOf: (id: number, revision: Revision) 
     head: { clicks, bots, previews, position: typeof position === 'number' ? position : BigInt(position) },
     linkUntilMs: linkUntilMs ?? undefined,
   };
+}
+
+/**
+ * Numbers the profiles, countries or referrers of the click index in the order of their first use. Visitors choose
+ * their referrers, so the terms are in the file, and only some recent ones are cached.
+ */
+class TermList {
+  count: number;
+  readonly #store: ClickStore;
+  readonly #list: StoredList;
+  readonly #numbers = new Map<string, number>();
+
+  constructor(store: ClickStore, list: StoredList) {
+    this.#store = store;
+    this.#list = list;
+    this.count = store.termCount(list);
+  }
+
+  numberOf(term: string): number {
+    const cached = this.#numbers.get(term);
+    if (cached !== undefined) return cached;
+    const value = JSON.stringify(term);
+    const number = this.#store.findTerm(this.#list, value) ?? this.count;
+    if (number === this.count) this.#store.addTerm(this.#list, this.count++, value);
+    if (this.#numbers.size === cachedMax) this.#numbers.clear();
+    // Parsing copies the term, which as a substring would keep the whole dictionary of its row in memory.
+    this.#numbers.set(JSON.parse(value) as string, number);
+    return number;
+  }
+
+  at(number: number): string {
+    return defined(this.range(number, number + 1)[0], 'a term of a cell');
+  }
+
+  range(first: number, end: number): readonly string[] {
+    return JSON.parse(`[${this.#store.terms(this.#list, first, end).join()}]`) as string[];
+  }
 }
