@@ -8,18 +8,21 @@ import type { Logger } from 'pino';
 import { newLogger } from '../../adapters/system/logger.ts';
 import { allowSlowConnections } from '../../config/connection-attempts.ts';
 import type { Config } from '../../config/options.ts';
+import { StoreCorruptError } from '../../ports/kv-engine.ts';
 import { watchEventLoop } from '../../telemetry/event-loop.ts';
 import { LocalMetrics } from '../../telemetry/local-metrics.ts';
 import type { ThreadName } from '../../telemetry/metrics.ts';
 import { startCollector } from '../memory/collector.ts';
 import type { CommonReport, StopThreadCommand } from './messages.ts';
-import { withRecoveryAdvice } from './recovery-advice.ts';
 import { startFailure } from './start-failure.ts';
 
 export interface ThreadRootOptions {
   /** Returns true if a fatal error's message is enough for operators, so that its stack trace can be omitted. */
   readonly needsNoStack?: (error: Error) => boolean;
 }
+
+const guide = 'see "Replace a lost or corrupt volume" in docs/operations/node-failure.md';
+const rejoin = 'If other nodes have a leader for every shard, start this node with an empty volume instead';
 
 /**
  * The shared scaffolding of every worker thread: a logger, metrics, reports to the main thread, and shutdown in reverse
@@ -119,4 +122,18 @@ export class ThreadRoot<Data extends { readonly config: Config }, Order, Report 
 
 function isStop(command: unknown): command is StopThreadCommand {
   return typeof command === 'object' && command !== null && 'type' in command && command.type === 'stop';
+}
+
+/**
+ * Adds the recovery that loses the least to the message of a corrupt database. The list of members is in that database,
+ * and a cluster may have grown or shrunk since it was configured, so the advice covers both cases.
+ */
+function withRecoveryAdvice(message: string, error: unknown, { objectStore }: Config): string {
+  if (!(error instanceof StoreCorruptError)) return message;
+  const restore =
+    objectStore.url === ''
+      ? 'keep data.dir, which is the only copy because objectStore.url is not set'
+      : 'do not delete its data: run "shortlink cluster rebuild-volume --replace" with its configuration, which ' +
+        'restores the newest intact data and keeps the damaged files';
+  return `${message}. If this is the only node, ${restore}. ${rejoin}; ${guide}`;
 }
