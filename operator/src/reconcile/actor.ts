@@ -3,6 +3,7 @@ import { assert, defined, unreachable } from '@shortlink/common/assert.ts';
 import { minuteMs } from '@shortlink/common/durations.ts';
 import type { ShortLinkCluster } from '../crd/shortlink-cluster.gen.ts';
 import type { DesiredObject } from '../desired/desired-objects.ts';
+import { owner } from '../desired/metadata.ts';
 import { fenceAnnotation, zoneAnnotation } from '../desired/names.ts';
 import { resources } from '../desired/resources.ts';
 import type { ObjectVersion } from '../plan/observed.ts';
@@ -13,14 +14,13 @@ import type { KubeApi, KubeObject, Resource } from '../ports/kube-api.ts';
 import type { Applier } from '../runtime/writes/applier.ts';
 import type { Expectations } from '../runtime/writes/expectations.ts';
 import type { CertificateContext, CertificateWriter } from './certificates/certificate-writer.ts';
-import { claimIntent } from './claim-intent.ts';
-import type { ClaimChange } from './claim-intent.ts';
 import type { DesiredState } from './desired-state.ts';
 import type { CachedReads } from './kube/cached-reads.ts';
 import type { ClaimObject } from './kube/kube-views.ts';
 import { withUidOfExisting } from './kube/ownership.ts';
 import { claims, pods, readIndividually } from './kube/watched.ts';
 import type { PendingPatch } from './metadata-patches.ts';
+import { clusterIdAnnotation, nodeIdAnnotation } from './observe/observe.ts';
 
 /** How long the cluster waits for a restarting node before it moves that node's data. */
 const holdMs = 15 * minuteMs;
@@ -69,6 +69,13 @@ interface ActorOptions {
   readonly expectations: Expectations;
   readonly cachedReads: CachedReads;
   readonly certificates: CertificateWriter;
+}
+
+interface ClaimChange {
+  readonly size?: string;
+  readonly nodeId?: string;
+  readonly clusterId?: string;
+  readonly isOwnedByCluster?: boolean;
 }
 
 /**
@@ -242,4 +249,34 @@ type CommandAction = Exclude<
 
 function commandOf(action: CommandAction): ClusterCommand {
   return action.kind === 'holdNode' ? { ...action, durationMs: holdMs } : action;
+}
+
+/**
+ * Builds the object to send in a server-side apply of a volume claim. The object always includes every field that the
+ * operator manages (the recorded node, the size and the owner), because an apply removes any field that its manager
+ * omits.
+ */
+function claimIntent(cluster: ShortLinkCluster, claim: ClaimObject, change: ClaimChange): KubeObject {
+  const { name, namespace, uid, annotations, ownerReferences } = claim.metadata;
+  const nodeId = change.nodeId ?? annotations?.[nodeIdAnnotation];
+  const clusterId = change.clusterId ?? annotations?.[clusterIdAnnotation];
+  const ofCluster = clusterId === undefined ? {} : { [clusterIdAnnotation]: clusterId };
+  const storage = change.size ?? claim.spec?.resources?.requests?.storage;
+  const clusterUid = defined(cluster.metadata.uid, 'the UID of a cached cluster');
+  const isOwned = ownerReferences?.some((one) => one.uid === clusterUid) === true;
+  return {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: {
+      name,
+      ...(namespace === undefined ? {} : { namespace }),
+      // The UID prevents the change from being applied to a newer claim with the same name.
+      ...(uid === undefined ? {} : { uid }),
+      ...(nodeId === undefined ? {} : { annotations: { [nodeIdAnnotation]: nodeId, ...ofCluster } }),
+      ...((change.isOwnedByCluster ?? isOwned)
+        ? { ownerReferences: [owner({ name: cluster.metadata.name, uid: clusterUid })] }
+        : {}),
+    },
+    ...(storage === undefined ? {} : { spec: { resources: { requests: { storage } } } }),
+  };
 }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a cluster's admin token and certificate Secrets, and its cert-manager Certificate.
+import { defined } from '@shortlink/common/assert.ts';
+import { durationMs } from '../../crd/duration.ts';
 import type { ShortLinkCluster } from '../../crd/shortlink-cluster.gen.ts';
-import { clusterUidAnnotation, objectNames } from '../../desired/names.ts';
+import { certificateNames } from '../../desired/certificate-secrets.ts';
+import { apiHost, clusterUidAnnotation, objectNames, peerHost } from '../../desired/names.ts';
 import { resources } from '../../desired/resources.ts';
 import type { TlsIntent } from '../../plan/intent.ts';
 import type { CertificatesState } from '../../plan/observed.ts';
@@ -12,7 +15,6 @@ import { mountedSecret } from '../kube/kube-views.ts';
 import type { PodObject, SecretObject } from '../kube/kube-views.ts';
 import { clusters } from '../kube/watched.ts';
 import type { SecretStates } from './secret-states.ts';
-import { tlsIntentOf } from './tls-intent.ts';
 
 /** The annotation that cert-manager puts on the Secrets that it creates. */
 const certManagerAnnotation = 'cert-manager.io/certificate-name';
@@ -174,4 +176,24 @@ function hasOwnerReference(secret: SecretObject | undefined, clusterUid: string 
   if (own !== undefined) return own.controller !== true;
   const isOwned = ownerReferences.some(({ kind }) => kind === resources.certificate.kind);
   return !isOwned || annotations?.[clusterUidAnnotation] !== clusterUid;
+}
+
+/** Returns the desired certificates for traffic between nodes, or undefined if `spec.tls.mode` is Disabled. */
+function tlsIntentOf({ metadata, spec }: ShortLinkCluster): TlsIntent | undefined {
+  const { mode, secretRef, duration, renewBefore } = spec.tls;
+  if (mode === 'Disabled') return undefined;
+  const { name, namespace = 'default' } = metadata;
+  const { authority, nodesTls } = objectNames(name);
+  const pattern = spec.region?.peerHost;
+  const checked = (text: string): number => defined(durationMs(text), `the time ${text}, which was validated`);
+  return {
+    mode,
+    authoritySecret: authority,
+    nodesSecret: secretRef?.name ?? nodesTls,
+    dnsNames: certificateNames({ name, namespace }, pattern),
+    peerName: pattern === undefined ? undefined : peerHost({ name, namespace }, pattern, '*'),
+    apiName: (spec.keyResources?.namespaces ?? []).length === 0 ? undefined : apiHost({ name, namespace }),
+    durationMs: checked(duration),
+    renewBeforeMs: checked(renewBefore),
+  };
 }

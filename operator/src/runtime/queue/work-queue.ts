@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
-import type { Clock, Timers } from '@shortlink/common/clock.ts';
+import type { CancelTimer, Clock, Timers } from '@shortlink/common/clock.ts';
 import { TokenBucket } from '@shortlink/common/throttling/token-bucket.ts';
 import type { TokenBucketOptions } from '@shortlink/common/throttling/token-bucket.ts';
 import { exponentialMs } from '../backoff.ts';
 import type { BackoffOptions } from '../backoff.ts';
 import type { RuntimeMetrics } from '../metrics.ts';
-import { DelayedKeys } from './delayed-keys.ts';
-import { QueueMeter } from './queue-meter.ts';
 
 // Like client-go's DefaultTypedControllerRateLimiter, but with a lower maximum, because a cluster should not wait 15
 // minutes for a retry.
@@ -24,6 +22,13 @@ export interface WorkQueueOptions {
   /** The overall rate limit for retries. */
   readonly bucket?: TokenBucketOptions | undefined;
 }
+
+interface Delayed {
+  readonly dueMs: number;
+  readonly cancel: CancelTimer;
+}
+
+const msPerSecond = 1000;
 
 /**
  * A deduplicating queue of keys to reconcile, with backoff and a rate limit for retries. A key is queued at most once
@@ -180,5 +185,87 @@ export class WorkQueue {
   #wakeAll(): void {
     for (const wake of this.#takers) wake();
     this.#takers.clear();
+  }
+}
+
+/**
+ * Holds keys until their delay expires, for example for retries. Each key is held only once, with its earliest due
+ * time.
+ */
+class DelayedKeys {
+  readonly #clock: Clock & Timers;
+  readonly #onDue: (key: string) => void;
+  readonly #delayed = new Map<string, Delayed>();
+
+  constructor(clock: Clock & Timers, onDue: (key: string) => void) {
+    this.#clock = clock;
+    this.#onDue = onDue;
+  }
+
+  get size(): number {
+    return this.#delayed.size;
+  }
+
+  add(key: string, delayMs: number): void {
+    const dueMs = this.#clock.monotonicMs() + delayMs;
+    const earlier = this.#delayed.get(key);
+    if (earlier !== undefined) {
+      if (earlier.dueMs <= dueMs) return;
+      earlier.cancel();
+    }
+    const cancel = this.#clock.after(delayMs, () => {
+      this.#delayed.delete(key);
+      this.#onDue(key);
+    });
+    this.#delayed.set(key, { dueMs, cancel });
+  }
+
+  clear(): void {
+    for (const { cancel } of this.#delayed.values()) cancel();
+    this.#delayed.clear();
+  }
+}
+
+/** Publishes one queue's metrics under controller-runtime's names. */
+class QueueMeter {
+  readonly #metrics: RuntimeMetrics;
+  readonly #labels: { readonly name: string; readonly controller: string };
+
+  constructor(metrics: RuntimeMetrics, name: string) {
+    this.#metrics = metrics;
+    this.#labels = { name, controller: name };
+    metrics.set('workqueue_depth', 0, this.#labels);
+    metrics.add('workqueue_adds_total', 0, this.#labels);
+    metrics.add('workqueue_retries_total', 0, this.#labels);
+  }
+
+  added(depth: number): void {
+    this.#metrics.add('workqueue_adds_total', 1, this.#labels);
+    this.depth(depth);
+  }
+
+  retried(): void {
+    this.#metrics.add('workqueue_retries_total', 1, this.#labels);
+  }
+
+  taken(waitedMs: number, depth: number): void {
+    this.#metrics.observe('workqueue_queue_duration_seconds', waitedMs / msPerSecond, this.#labels);
+    this.depth(depth);
+  }
+
+  done(workedMs: number): void {
+    this.#metrics.observe('workqueue_work_duration_seconds', workedMs / msPerSecond, this.#labels);
+  }
+
+  depth(depth: number): void {
+    this.#metrics.set('workqueue_depth', depth, this.#labels);
+  }
+
+  /** @param workedMs the elapsed time of each key in progress */
+  inFlight(workedMs: readonly number[]): void {
+    const totalMs = workedMs.reduce((sum, ms) => sum + ms, 0);
+    this.#metrics.set('workqueue_unfinished_work_seconds', totalMs / msPerSecond, this.#labels);
+    const longestMs = workedMs.reduce((most, ms) => Math.max(most, ms), 0);
+    this.#metrics.set('workqueue_longest_running_processor_seconds', longestMs / msPerSecond, this.#labels);
   }
 }
