@@ -37,7 +37,7 @@ describe('an erasure', () => {
       inputs: [],
       result: undefined,
     };
-    return { remaining, shards: new Map([[1, { merge }]]), objects };
+    return { remaining, shards: new Map([[1, { merge, chunks: [] }]]), objects };
   }
 
   it.each([

@@ -18,8 +18,8 @@ const passesMax = 2;
 
 /** Covers a failed step and the turns of two verifiers. */
 const erasureStallUs = 300 * second;
-/** The merge that was already running, the merges that are due for other reasons, and the one that erases. */
-const mergesPerErasureMax = 8;
+/** Besides one rewrite of each chunk: the merge that was already running, and those that are due for other reasons. */
+const otherMergesMax = 8;
 
 /** Follows the targets of one split that divides chunks. */
 export class DivisionProgress {
@@ -54,7 +54,7 @@ function isBeyond({ pass, place }: Division, before: Division): boolean {
 export interface ErasureState {
   /** The number of purged links that are still in chunks. */
   readonly remaining: number;
-  readonly shards: ReadonlyMap<ShardId, Pick<LifecycleRecords, 'merge'>>;
+  readonly shards: ReadonlyMap<ShardId, Pick<LifecycleRecords, 'merge' | 'chunks'>>;
   /** The names of the chunk objects in the bucket, which include the outputs that a merge has written so far. */
   readonly objects: readonly string[];
 }
@@ -62,8 +62,8 @@ export interface ErasureState {
 /** Follows the merges that erase purged links, after all writes have ended. */
 export class ErasureProgress {
   readonly #seenSteps = new Set<string>();
-  /** The IDs of each shard's merges since a purged link was last erased. */
-  readonly #merges = new Map<ShardId, Set<number>>();
+  /** The IDs of each shard's merges since a purged link was last erased, and their limit for its chunks at that time. */
+  readonly #merges = new Map<ShardId, { readonly ids: Set<number>; readonly max: number }>();
   #leastRemaining = Infinity;
   #advancedAtUs = 0;
 
@@ -74,11 +74,11 @@ export class ErasureProgress {
       this.#merges.clear();
     }
     const steps = [`${this.#leastRemaining} remain`, ...objects];
-    for (const [shard, { merge }] of shards) {
+    for (const [shard, { merge, chunks }] of shards) {
       if (merge === undefined) continue;
-      const ids = this.#merges.get(shard) ?? new Set();
-      this.#merges.set(shard, ids.add(merge.id));
-      if (ids.size > mergesPerErasureMax) return `shard ${shard} has begun ${ids.size} merges without erasing a link`;
+      const { ids, max } = this.#merges.get(shard) ?? { ids: new Set<number>(), max: chunks.length + otherMergesMax };
+      this.#merges.set(shard, { ids: ids.add(merge.id), max });
+      if (ids.size > max) return `shard ${shard} has begun ${ids.size} merges without erasing a link`;
       const copies = merge.result?.outputs.flatMap(({ holders }) => holders).length;
       steps.push(`merge ${merge.id} of ${shard}: ${copies} copies, ${verifiedSteps(merge)} verified`);
     }

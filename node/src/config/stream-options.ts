@@ -56,6 +56,6 @@ export const streamOptions = {
     max: 10 * 365 * dayMs,
     help:
       'Deadline for erasing deleted, trimmed and expired stream messages, purged links and expired events from the object store. If necessary, the ' +
-      'affected chunks are merged early.',
+      'affected chunks are rewritten early.',
   },
 } as const satisfies NodeOptionTable;

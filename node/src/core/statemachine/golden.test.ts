@@ -149,6 +149,7 @@ const commands: readonly (readonly [command: Command, hex: string])[] = [
     '02134601086368756e6b732f6184076420d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d1d104c5c5c5c5070161016201ac020201c5',
   ],
   [{ type: 'replace', merge: 70, node: 'n1', placement }, '021446026e31090202026e31026e32'],
+  [{ type: 'merge', node: 'n1', inputs: ['a'], chunkSetVersion: 5, hasWitnesses: true }, '0292026e3101016105'],
   [{ type: 'mergeAbandoned', merge: 70 }, '021546'],
   [{ type: 'verifying', merge: 70, node: 'n2', steps: 300 }, '023946026e32ac02'],
 ];

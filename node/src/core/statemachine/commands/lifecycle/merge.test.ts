@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
+import { witnessesOf } from '../../../lifecycle/merge-rules.ts';
 import { decodeGarbageRecord } from '../../../lifecycle/records-codec.ts';
 import { namespaceRange, namespaces } from '../../rows/keys.ts';
 import { createLink, deleteLink, kvDelete, kvPut } from '../../testing/commands.ts';
@@ -187,4 +189,28 @@ describe('CL-I12: a merge', () => {
     expect(shard.runs()).toEqual([]);
     expect(shard.apply(shard.coldChecked(kvPut('k', '2')))).toMatchObject({ kind: 'kv', existed: false });
   });
+});
+
+it('a merge has witnesses only from level 13, and its outputs record the revision of those that it began with', async () => {
+  const shard = threeLinks();
+  const inputs = names(shard).slice(-1);
+  const erase = (): unknown =>
+    verdict(shard, {
+      type: 'merge',
+      node: 'n1',
+      inputs,
+      chunkSetVersion: shard.state.chunkSetVersion,
+      hasWitnesses: true,
+    });
+  shard.state.level = 12;
+  expect(erase()).toBe('early');
+  shard.state.level = 13;
+  expect(erase()).toBe('done');
+  const witnessed = newestChunks(shard, 1)[0]?.object.maxRevision;
+  addChunk(shard, createLink('d'));
+  const witnesses = witnessesOf(defined(pendingMerge(shard), 'merge'), newestChunks(shard, 4));
+  expect(witnesses.map(({ lastGeneration }) => lastGeneration)).toEqual([3, 2]);
+  const merged = await mergedBy(shard, 100);
+  for (const step of [merged, ...replaceSteps(merged)]) shard.apply(step);
+  expect(newestChunks(shard, 1, 3)).toMatchObject([{ lastGeneration: 1, level: 0, erasedRevision: witnessed }]);
 });
