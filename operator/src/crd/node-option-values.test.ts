@@ -22,6 +22,7 @@ function valuesOfSpec(spec: object): Readonly<Record<string, unknown>> {
 describe('node options', () => {
   test('the minimal object sets only the object store options, and those whose default has changed, and the defaults that differ from the nodes’', () => {
     expect(valuesOf(readFixture(root, 'minimal.yaml'))).toEqual({
+      'chunks.maxCandidates': 6,
       'events.keepDays': 90,
       'links.rejectOwnPath': true,
       'redirect.statusWithQuery': true,

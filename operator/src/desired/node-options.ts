@@ -3,6 +3,7 @@
 import { bucketServiceOf } from '@shortlink/common/admin/object-store-url.ts';
 import { formatList } from '@shortlink/common/config/option-values.ts';
 import { environmentName, environmentPrefix } from '@shortlink/common/config/options.ts';
+import { formerDefaults } from '../crd/node-option-values.ts';
 import type { ClusterInput, Facts, OptionValue, PodInput } from './cluster-input.ts';
 import { fileOptions } from './file-options.ts';
 import { podHost, podName, ports } from './names.ts';
@@ -37,8 +38,12 @@ export function nodeConfig(cluster: ClusterInput, facts: Facts): string {
     .join('');
 }
 
-/** The options of a gs:// or azure:// store are variables, because existing pods have them in that form. */
+/**
+ * The options of a gs:// or azure:// store are variables, because existing pods have them in that form. So is a former
+ * default, which the file of an existing cluster omits.
+ */
 export function isInFile(name: string, { options }: Pick<PodInput, 'options'>): boolean {
+  if (name in formerDefaults && options[name] === formerDefaults[name]) return false;
   const url = options['objectStore.url'];
   const service = name.startsWith('objectStore.') && typeof url === 'string' ? bucketServiceOf(url) : undefined;
   return fileOptions.has(name) && service !== 'gs' && service !== 'azure';

@@ -63,6 +63,7 @@ describe('a cluster of release 0.10', () => {
     const variables = optionVariables(inputOf('minimal').pod);
     expect(variables).toContainEqual({ name: 'SHORTLINK_LINKS_REJECT_OWN_PATH', value: 'false' });
     expect(variables).toContainEqual({ name: 'SHORTLINK_EVENTS_KEEP_DAYS', value: '0' });
+    expect(variables).toContainEqual({ name: 'SHORTLINK_CHUNKS_MAX_CANDIDATES', value: '4' });
   });
 
   describe('with a provider', () => {
