@@ -61,3 +61,17 @@ export function isVariant<K extends string, T extends Tagged<K>>(
   return (value): value is T =>
     typeof value === 'object' && value !== null && byName.get(Reflect.get(value, tag))?.(value) === true;
 }
+
+/** The union of the variants in a table of field lists. The property `Tag` holds the name of the variant. */
+export type VariantOf<Tag extends string, Table extends Readonly<Record<string, Fields>>> = {
+  [Name in keyof Table]: Readonly<Record<Tag, Name>> & ObjectOf<Table[Name]>;
+}[keyof Table];
+
+/** Like `isVariant`, but defines the union's type. */
+export function isVariantOf<Tag extends string, Table extends Readonly<Record<string, Fields>>>(
+  tag: Tag,
+  table: Table,
+): Shape<VariantOf<Tag, Table>> {
+  const shapes = Object.entries(table).map(([name, fields]) => [name, isObjectOf(fields)]);
+  return isVariant<string, Tagged<string>>(tag, Object.fromEntries(shapes)) as Shape<VariantOf<Tag, Table>>;
+}

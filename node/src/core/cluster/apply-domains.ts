@@ -11,6 +11,7 @@ import { defaultDomain, domainLimits, findDomain, hostsOf, restrictionsMax } fro
 import { defaultHostDropLevel, domainHostLevel, hostMoveLevel } from '../stored-levels.ts';
 import { levelOf } from './cluster-map.ts';
 import type { ClusterMap, Domain, RetiredHost } from './cluster-map.ts';
+import { domainCommands } from './meta-commands.ts';
 import type { DomainCommand } from './meta-commands.ts';
 import { changed, rejected, unchanged } from './meta-state.ts';
 import type { MetaState, Outcome } from './meta-state.ts';
@@ -28,19 +29,8 @@ interface Directory {
   readonly sharedHosts: readonly string[];
 }
 
-const commandTypes: Readonly<Record<DomainCommand['type'], true>> = {
-  putDomain: true,
-  deleteDomain: true,
-  renameDomain: true,
-  updateDomainSite: true,
-  forgetDomain: true,
-  recordPublicHost: true,
-  recordSharedHost: true,
-  releaseHost: true,
-};
-
 export function isDomainCommand(command: { readonly type: string }): command is DomainCommand {
-  return Object.hasOwn(commandTypes, command.type);
+  return Object.hasOwn(domainCommands, command.type);
 }
 
 export function applyDomainCommand(state: MetaState, map: ClusterMap, command: DomainCommand): Outcome {

@@ -1,32 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines caches as the cluster map records them, and chooses their owners.
 import type { NodeId } from '@shortlink/common/ids.ts';
-import type { CacheDefinition, CacheInfo, ClusterMap } from './cluster-map.ts';
+import { hasFields, isFlag, isText } from '@shortlink/common/shape.ts';
+import type { VariantOf } from '@shortlink/common/shape.ts';
 import { acceptsData } from './cluster-map.ts';
+import type { CacheDefinition, CacheInfo, ClusterMap } from './cluster-map.ts';
 import type { ClusterLiveness, NodeLiveness } from './liveness.ts';
+import { cacheDefinition } from './map-shapes.ts';
 import { firstHome, nodesIn } from './regions.ts';
 
 /**
  * A change of a cache's owner. The change is a compare-and-set: it takes effect only if the cache's current `claim`
  * equals `replaces`.
  */
-interface OwnerChange {
-  readonly name: string;
-  readonly replaces: string;
-  readonly nodeId: NodeId;
-}
+const ownerChange = { name: isText, replaces: isText, nodeId: isText };
 
-export type CacheCommand =
+export type CacheCommand = VariantOf<'type', typeof cacheCommands>;
+export const cacheCommands = {
   /** Creates a cache, or changes its size and database. */
-  | { readonly type: 'putCache'; readonly cache: CacheDefinition }
-  | { readonly type: 'deleteCache'; readonly name: string }
+  putCache: { cache: hasFields<CacheDefinition>(cacheDefinition) },
+  deleteCache: { name: isText },
   /** Proposed by the leader of the meta group when the owner has failed. */
-  | ({ readonly type: 'assignCache' } & OwnerChange)
+  assignCache: ownerChange,
   /**
    * Proposed by the node that will serve the cache. `keepsContents` is true if the previous owner has handed over the
    * contents.
    */
-  | ({ readonly type: 'claimCache'; readonly claim: string; readonly keepsContents: boolean } & OwnerChange);
+  claimCache: { ...ownerChange, claim: isText, keepsContents: isFlag },
+};
 
 /**
  * If a node's connection has closed, its process has probably been killed. The node's caches then fail over after this

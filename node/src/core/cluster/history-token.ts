@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the counter with which a cluster recognizes its own documents in the object store (docs/spec/histories.md).
 import { isCount, isObjectOf, isText } from '@shortlink/common/shape.ts';
-import type { Checked } from '@shortlink/common/shape.ts';
+import type { Checked, ObjectOf } from '@shortlink/common/shape.ts';
 
 export interface HistoryToken extends Checked<typeof isHistoryToken> {}
 export const isHistoryToken = isObjectOf({
@@ -11,11 +11,10 @@ export const isHistoryToken = isObjectOf({
 });
 
 /** Replaces the token, provided that its sequence number is still `from`. The result has the current token. */
-export interface AdvanceHistory {
+export interface AdvanceHistory extends ObjectOf<typeof advanceHistoryFields> {
   readonly type: 'advanceHistory';
-  readonly from: number;
-  readonly to: HistoryToken;
 }
+export const advanceHistoryFields = { from: isCount, to: isHistoryToken };
 
 export const noHistoryToken: HistoryToken = { sequence: 0, nonce: '' };
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Validates the cluster maps and meta group commands received from other nodes, so that malformed data never enters the
-// meta group's log.
+// Validates the cluster maps that are stored, or received from other nodes.
 import type { DomainSite } from '@shortlink/common/links/domain-site.ts';
 import {
   hasFields,
@@ -11,13 +10,11 @@ import {
   isOneOf,
   isOptional,
   isText,
-  isVariant,
   isWithin,
 } from '@shortlink/common/shape.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
 import type {
   Ban,
-  CacheDefinition,
   CacheInfo,
   ClusterMap,
   ClusterPolicy,
@@ -34,10 +31,6 @@ import type {
   RetiredShard,
   ShardInfo,
 } from './cluster-map.ts';
-import { isHistoryToken } from './history-token.ts';
-import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
-import type { InitialShards } from './initial-splits.ts';
-import type { FormationRecord, MetaCommand, MetaMutation, OperatorCommand, ReshardingPlan } from './meta-commands.ts';
 import type { ClusterClock, Hold } from './retention-hold.ts';
 
 const addresses = hasFields<NodeDescription['addresses']>({
@@ -59,7 +52,7 @@ const description = {
 export const isNodeDescription: Shape<NodeDescription> = hasFields<NodeDescription>(description);
 
 const isReplica = hasFields<ReplicaInfo>({ id: isCount, nodeId: isText, role: isOneOf('voter', 'learner', 'reader') });
-const isPolicy = hasFields<ClusterPolicy>({
+export const isPolicy = hasFields<ClusterPolicy>({
   shardReplicas: isWithin(1, Number.MAX_SAFE_INTEGER),
   reuseDeadCodes: isFlag,
   formedForLevel: isOptional(isCount),
@@ -87,9 +80,9 @@ const isPolicy = hasFields<ClusterPolicy>({
   ),
 });
 
-const cacheDefinition = { name: isText, sizeBytes: isCount, database: isOptional(isCount) };
+export const cacheDefinition = { name: isText, sizeBytes: isCount, database: isOptional(isCount) };
 const isCache = hasFields<CacheInfo>({ ...cacheDefinition, owner: isText, claim: isText, epoch: isCount });
-const isSite = hasFields<DomainSite>({
+export const isSite = hasFields<DomainSite>({
   organization: isOptional(isText),
   logo: isOptional(isText),
   accentColor: isOptional(isText),
@@ -98,7 +91,7 @@ const isSite = hasFields<DomainSite>({
   appleAppSiteAssociation: isOptional(isText),
   assetLinks: isOptional(isText),
 });
-const isDomain = hasFields<Domain>({
+export const isDomain = hasFields<Domain>({
   name: isText,
   aliases: isListOf(isText),
   primaryHost: isOptional(isText),
@@ -117,7 +110,7 @@ const isRetiredHost = hasFields<RetiredHost>({
   domain: isText,
   role: isOptional(isOneOf('primary', 'former')),
 });
-const isBan = hasFields<Ban>({ kind: isOneOf('host', 'owner'), value: isText, stopsLinks: isOptional(isFlag) });
+export const isBan = hasFields<Ban>({ kind: isOneOf('host', 'owner'), value: isText, stopsLinks: isOptional(isFlag) });
 const isClock = hasFields<ClusterClock>({
   recordedMs: isCount,
   eventsAgeFromMs: isOptional(isCount),
@@ -137,7 +130,7 @@ const shardFields = {
   createdAtMs: isOptional(isCount),
   isAutoCut: isOptional(isFlag),
 };
-const isCutRule = isOptional(isOneOf('batches', 'keys', 'batchesOrKeys'));
+export const isCutRule = isOptional(isOneOf('batches', 'keys', 'batchesOrKeys'));
 
 const isShard = hasFields<ShardInfo>(shardFields);
 
@@ -183,95 +176,3 @@ export const isClusterMap: Shape<ClusterMap> = hasFields<ClusterMap>({
   clock: isOptional(isClock),
   regions: isOptional(hasFields<Regions>({ homes: isListOf(isText), readers: isCount })),
 });
-
-const isShardCount = isWithin(1, initialShardsMax);
-const hasStreamShards = hasFields<Exclude<InitialShards, number>>({
-  links: isShardCount,
-  streams: isWithin(1, streamShardsMax),
-});
-
-export const isFormationRecord: Shape<FormationRecord> = hasFields<FormationRecord>({
-  clusterId: isText,
-  founders: isListOf(isNodeDescription),
-  initialShards: (value): value is InitialShards => isShardCount(value) || hasStreamShards(value),
-  policy: isPolicy,
-  level: isOptional(isCount),
-});
-
-const ofNode = hasFields<{ readonly nodeId: string }>({ nodeId: isText });
-const isOperatorCommand = isVariant<'type', OperatorCommand>('type', {
-  hold: hasFields<{ readonly nodeId: string; readonly durationMs: number }>({ nodeId: isText, durationMs: isCount }),
-  release: ofNode,
-  hasten: ofNode,
-  drain: ofNode,
-  keep: ofNode,
-});
-
-type FieldsOf<T extends MetaMutation['type']> = Omit<Extract<MetaMutation, { readonly type: T }>, 'type'>;
-const ofReplica = hasFields<FieldsOf<'promoteReplica'>>({ shard: isCount, replicaId: isCount });
-const ownerChange = { name: isText, replaces: isText, nodeId: isText };
-const isPlan = isVariant<'kind', ReshardingPlan>('kind', {
-  split: hasFields<{ readonly shard: number; readonly at: Uint8Array }>({ shard: isCount, at: isBytes }),
-  merge: hasFields<{ readonly shards: readonly number[] }>({ shards: isListOf(isCount) }),
-});
-
-const isMutation = isVariant<'type', MetaMutation>('type', {
-  initialize: hasFields<FieldsOf<'initialize'>>({ record: isFormationRecord }),
-  putNode: hasFields<FieldsOf<'putNode'>>({
-    node: isNodeDescription,
-    supportedLevel: isOptional(isCount),
-    isUpdate: isOptional(isFlag),
-  }),
-  setNodeState: hasFields<FieldsOf<'setNodeState'>>({ nodeId: isText, state: isOneOf('active', 'draining') }),
-  removeNode: ofNode,
-  markOut: hasFields<FieldsOf<'markOut'>>({ nodeId: isText, ringEpoch: isCount }),
-  markBack: ofNode,
-  raiseLevel: hasFields<FieldsOf<'raiseLevel'>>({ to: isCount, members: isListOf(isText) }),
-  denyTokens: hasFields<FieldsOf<'denyTokens'>>({ ids: isListOf(isText), nowMs: isCount }),
-  putCache: hasFields<FieldsOf<'putCache'>>({ cache: hasFields<CacheDefinition>(cacheDefinition) }),
-  deleteCache: hasFields<FieldsOf<'deleteCache'>>({ name: isText }),
-  assignCache: hasFields<FieldsOf<'assignCache'>>(ownerChange),
-  claimCache: hasFields<FieldsOf<'claimCache'>>({ ...ownerChange, claim: isText, keepsContents: isFlag }),
-  putDomain: hasFields<FieldsOf<'putDomain'>>({ domain: isDomain }),
-  setBan: hasFields<FieldsOf<'setBan'>>({ ban: isBan, isBanned: isFlag }),
-  deleteDomain: hasFields<FieldsOf<'deleteDomain'>>({ name: isText }),
-  renameDomain: hasFields<FieldsOf<'renameDomain'>>({ name: isText, primaryHost: isText }),
-  updateDomainSite: hasFields<FieldsOf<'updateDomainSite'>>({ name: isText, changes: isSite }),
-  forgetDomain: hasFields<FieldsOf<'forgetDomain'>>({ name: isText }),
-  recordSharedHost: hasFields<FieldsOf<'recordSharedHost'>>({ host: isText }),
-  recordPublicHost: hasFields<FieldsOf<'recordPublicHost'>>({ host: isText }),
-  releaseHost: hasFields<FieldsOf<'releaseHost'>>({ host: isText }),
-  planSuccession: hasFields<FieldsOf<'planSuccession'>>({
-    plan: isPlan,
-    isAutomatic: isFlag,
-    keeps: isCutRule,
-    dividesChunks: isOptional(isFlag),
-  }),
-  noteSuccession: hasFields<FieldsOf<'noteSuccession'>>({ id: isCount, stalledMs: isCount, catchingUpMs: isCount }),
-  completeSuccession: hasFields<FieldsOf<'completeSuccession'>>({ id: isCount }),
-  abandonSuccession: hasFields<FieldsOf<'abandonSuccession'>>({ id: isCount }),
-  cleanUpShard: hasFields<FieldsOf<'cleanUpShard'>>({
-    shard: isCount,
-    step: isOneOf('dropReplicas', 'unlisted', 'forget'),
-  }),
-  advanceHistory: hasFields<FieldsOf<'advanceHistory'>>({ from: isCount, to: isHistoryToken }),
-  recordTime: hasFields<FieldsOf<'recordTime'>>({ afterMs: isOptional(isCount), ranMs: isCount }),
-  confirmClock: hasFields<FieldsOf<'confirmClock'>>({ shardTimeMs: isCount }),
-  correctClock: hasFields<FieldsOf<'correctClock'>>({ shardTimeMs: isCount, offsetMs: isCount }),
-  setRegions: hasFields<FieldsOf<'setRegions'>>({ homes: isOptional(isListOf(isText)), readers: isOptional(isCount) }),
-  setShardHome: hasFields<FieldsOf<'setShardHome'>>({ shard: isCount, region: isText }),
-  takeOperatorEpoch: hasFields<FieldsOf<'takeOperatorEpoch'>>({ region: isOptional(isText) }),
-  order: hasFields<FieldsOf<'order'>>({ operatorEpoch: isCount, order: isOperatorCommand }),
-  addReplica: hasFields<FieldsOf<'addReplica'>>({ shard: isCount, nodeId: isText, isReader: isOptional(isFlag) }),
-  enlistReader: ofReplica,
-  promoteReplica: ofReplica,
-  removeReplica: ofReplica,
-});
-const hasNotes = hasFields<Pick<MetaCommand, 'reason' | 'actor'>>({
-  reason: isOptional(isText),
-  actor: isOptional(isText),
-});
-
-export const isMetaCommands: Shape<readonly MetaCommand[]> = isListOf(
-  (value): value is MetaCommand => isMutation(value) && hasNotes(value),
-);

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { levelMembers } from './apply-level.ts';
 import { applyMetaCommand } from './apply-meta.ts';
-import { isMetaCommands } from './map-shapes.ts';
+import { isMetaCommands } from './meta-commands.ts';
 import type { MetaCommand } from './meta-commands.ts';
 import { formed, mapOf, run } from './testing/maps.ts';
 

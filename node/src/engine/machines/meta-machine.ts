@@ -9,7 +9,7 @@ import { levelOf, mapVersionAt } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, MapVersion } from '../../core/cluster/cluster-map.ts';
 import { noHistoryToken } from '../../core/cluster/history-token.ts';
 import { checkLevel, checkVersion, decodeJson, encodeJson, readShape } from '../../core/cluster/map-codec.ts';
-import { isMetaCommands } from '../../core/cluster/map-shapes.ts';
+import { isMetaCommands } from '../../core/cluster/meta-commands.ts';
 import type { MetaCommand, MetaResult } from '../../core/cluster/meta-commands.ts';
 import { emptyMetaState } from '../../core/cluster/meta-state.ts';
 import type { MetaState } from '../../core/cluster/meta-state.ts';
