@@ -3,7 +3,6 @@
 import { decodeRow, encodeRow, field } from './fields.ts';
 import type { ValueOf } from './fields.ts';
 
-export interface ProducerResult extends ValueOf<typeof resultField> {}
 const resultField = field.struct({
   sequence: field.varint,
   /** Number of the message after the batch. */
