@@ -15,6 +15,7 @@ export async function runCli(
   argv: readonly string[],
   env: Io['env'] = {},
   ask?: Io['ask'],
+  rewrite?: Io['rewrite'],
 ): Promise<CliResult & { readonly outBytes: Uint8Array }> {
   const out: string[] = [];
   const err: string[] = [];
@@ -24,7 +25,7 @@ export async function runCli(
     outBytes: (more) => bytes.push(more),
     isOutputGone: () => false,
     err: (line) => err.push(line),
-    rewrite: undefined,
+    rewrite,
     env,
     ask,
   };

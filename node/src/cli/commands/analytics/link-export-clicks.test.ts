@@ -83,3 +83,17 @@ test('--omit-unvisited leaves out a link without visits', async () => {
   };
   expect([await codes(), await codes('--omit-unvisited')]).toEqual([['code', 'sale'], ['code']]);
 });
+
+test('a terminal shows how many rows of clicks have been exported', { tags: ['integration'] }, async () => {
+  const links = Array.from({ length: 510 }, () => ({ creatorId: 'bob', url: link.url }));
+  await api.links.createBatch(links, { deadlineMs: Infinity });
+  const shown: string[] = [];
+  await runCli(
+    ['link', 'export-clicks', '--creator-id', 'bob'],
+    environment,
+    undefined,
+    (text) => void shown.push(text),
+  );
+  expect(shown.filter((text) => text !== '')).toEqual(['500 rows …', '510 rows …']);
+  expect(shown.at(-1)).toBe('');
+});

@@ -18,7 +18,7 @@ import { sweepOldClicks } from '../fold/sweep-old-clicks.ts';
 import { periodOf } from '../read/click-period.ts';
 import { clickCluster, nowMs, options, person } from '../testing/click-cluster.ts';
 import { TestIndex } from '../testing/test-index.ts';
-import { diskCheckMs, updateIntervalMs } from './click-index.ts';
+import { busyIntervalMs, diskCheckMs, quietSeriesMax, updateIntervalMs } from './click-index.ts';
 import type { IndexTools } from './click-index.ts';
 
 const links = ['alpha-link', 'omega-link'].map((code) => ({ code, createRevision: 1, creatorId: 'ann' }));
@@ -98,6 +98,25 @@ test('does not exist until a report has many links, and does no work between upd
   shards.calls.length = 0;
   await index.timers.advance(updateIntervalMs - 1);
   expect(shards.calls).toEqual([]);
+});
+
+test('keeps updating at the short interval once it has many series', async () => {
+  const { index, shards, record, fold, clicks } = await setUp();
+  const many = Array.from({ length: quietSeriesMax }, (_, i) => ({
+    code: `m${i}`,
+    createRevision: 1,
+    creatorId: 'ann',
+  }));
+  await record(many.map((link) => ({ link, visitor: person, atMs: nowMs })));
+  await fold();
+  expect(await clicks(1, many.map(linkSeries))).toBe(many.length);
+  for (let update = 0; update < 3; update++) {
+    shards.calls.length = 0;
+    await index.timers.advance(busyIntervalMs - 1);
+    expect(shards.calls).toEqual([]);
+    await index.timers.advance(1);
+    expect(shards.calls).not.toEqual([]);
+  }
 });
 
 test.each(['fold', 'failure', 'crash'] as const)('stays exact after a %s at any read of an update', async (event) => {

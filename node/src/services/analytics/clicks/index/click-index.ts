@@ -59,10 +59,10 @@ const waitingShare = 0.7;
 /** Updates without a report erase purged links, and keep the next report's update short. */
 export const updateIntervalMs = 600_000;
 /** The interval after an update that took longer than `shortUpdateMs`. It doubles after each shorter one. */
-const busyIntervalMs = 10_000;
+export const busyIntervalMs = 10_000;
 const shortUpdateMs = 500;
 /** An index with more series keeps that interval, because a report could not wait until the folds of minutes are copied. */
-const quietSeriesMax = 5000;
+export const quietSeriesMax = 5000;
 export const diskCheckMs = 5000;
 const retryMs = { unavailable: 10_000, failed: 60_000 } as const;
 const readTimeoutMs = 10_000;
