@@ -11,7 +11,7 @@ import { ImportError } from '@shortlink/importer/model/source.ts';
 import type { ImportFile, Parsers, ReadOptions } from '@shortlink/importer/model/source.ts';
 import { openImport } from '@shortlink/importer/open-import.ts';
 import { changeNotices, hostNotices, runImport } from '@shortlink/importer/run-import.ts';
-import type { ImportOptions, ImportSummary, RowReport } from '@shortlink/importer/run-import.ts';
+import type { ImportOptions, ImportSummary, RowReport, RowStatus } from '@shortlink/importer/run-import.ts';
 import { cliWording, errorText } from './import-advice.ts';
 import { withInputFile } from './input-file.ts';
 import type { InputOptions } from './input-file.ts';
@@ -159,7 +159,7 @@ export async function importOnce(
     const counts = Object.entries(summary.counts).filter(([status, count]) => count > 0 || status === 'created');
     const unwritten = commit !== undefined && written === undefined ? 'nothing was written: ' : '';
     const prefix = dryRun ? 'dry run, nothing was changed: ' : unwritten;
-    io.out(`${prefix}${counts.map(([status, count]) => `${count} ${status}`).join(', ')}`);
+    io.out(`${prefix}${counts.map(([status, count]) => `${count} ${statusText(status, dryRun)}`).join(', ')}`);
     if (written !== undefined) io.out(written.text);
   }
   return { ...summary, isIncomplete: isIncomplete() };
@@ -170,13 +170,18 @@ class ImportReport {
   readonly #io: Io;
   readonly #isJson: boolean;
   readonly #isUpdate: boolean;
+  readonly #isDryRun: boolean;
   readonly #held: string[] = [];
   #isEmpty = true;
 
-  constructor(io: Io, { isJson, onConflict }: { readonly isJson: boolean; readonly onConflict: string }) {
+  constructor(
+    io: Io,
+    { isJson, onConflict, dryRun }: Pick<ImportOptions, 'onConflict' | 'dryRun'> & { readonly isJson: boolean },
+  ) {
     this.#io = io;
     this.#isJson = isJson;
     this.#isUpdate = onConflict === 'update';
+    this.#isDryRun = dryRun;
   }
 
   add(report: RowReport): void {
@@ -186,7 +191,8 @@ class ImportReport {
       this.#isEmpty = false;
       return;
     }
-    const text = visibleText(`line ${line}: ${status}${code === undefined ? '' : ` ${code}`}: ${message}`);
+    const result = statusText(status, this.#isDryRun);
+    const text = visibleText(`line ${line}: ${result}${code === undefined ? '' : ` ${code}`}: ${message}`);
     if (!this.#isUpdate || editedHere === true) this.#io.out(text);
     else if (this.#held.push(text) === heldMax) this.flush();
   }
@@ -199,4 +205,11 @@ class ImportReport {
   endJson(fields: object): void {
     this.#io.out(`${this.#isEmpty ? '{"rows": [' : ''}], ${jsonLine(fields).slice(1)}`);
   }
+}
+
+const changes: ReadonlySet<string> = new Set<RowStatus>(['created', 'updated', 'restored', 'deleted', 'renamed']);
+
+/** Returns a row's result as the text report words it. The JSON report has the same results in a dry run. */
+function statusText(status: string, dryRun: boolean): string {
+  return dryRun && changes.has(status) ? `would be ${status}` : status;
 }

@@ -26,7 +26,7 @@ test.each(['csv', 'ndjson'])('an edited %s export keeps later edits, or lists th
   await run(`link update b --url ${url}corrected`);
   await run('link delete c');
   expect((await importText(file, ...overwrite, '--dry-run')).out).toMatch(
-    /^.* updated b: .*\n.* restored c: .*\n.* updated a: /,
+    /^.* would be updated b: .*\n.* would be restored c: .*\n.* would be updated a: /,
   );
   expect(await report(file, update)).toMatchObject({ updated: 1, conflict: 2 });
   expect(await report(file, update)).toMatchObject({ exists: 1, conflict: 2 });

@@ -321,7 +321,13 @@ describe('the target', () => {
   });
 
   test.for([
-    ['a dry run', `${plainCsv(2)}\nc0,${url}`, ['--dry-run'], 4, 'dry run, nothing was changed: 2 created, 1 conflict'],
+    [
+      'a dry run',
+      `${plainCsv(2)}\nc0,${url}`,
+      ['--dry-run'],
+      4,
+      'dry run, nothing was changed: 2 would be created, 1 conflict',
+    ],
     [
       'a conflict',
       `${plainCsv(2)}\nc0,${url}`,

@@ -69,7 +69,7 @@ test('a dry run names the owner and the missing domains, and flags choose both',
   expect((await importText(text, '--dry-run', '--domain=default')).err).toContain('belong to anonymous');
   const flags = ['--owner=Sales', '--add-domain=Old.example'];
   expect(await importText(text, ...flags, '--dry-run')).toMatchObject({
-    out: 'dry run, nothing was changed: 1 created',
+    out: 'dry run, nothing was changed: 1 would be created',
     err: expect.stringMatching(/belong to team:sales$/) as string,
   });
   expect((await importText('', ...flags)).exitCode).toBe(2);
