@@ -5,10 +5,13 @@ import { defined } from '@shortlink/common/assert.ts';
 import { describe, expect, it } from 'vitest';
 import { homeOf } from '../../src/core/cluster/regions.ts';
 import { middleCode } from '../../src/core/links/codes/code-space.ts';
+import { runEventIdEnd } from '../../src/core/statemachine/rows/event-run.ts';
 import type { AdminRequest } from '../../src/ports/admin.ts';
+import { EventService } from '../../src/services/admin/audit-log/events.ts';
 import { sampleSite } from '../../src/services/links/domains/site/testing/sample-site.ts';
 import { shardOfCode } from '../../src/services/shared/find-shard.ts';
 import { Violations } from '../checkers/violations.ts';
+import { sha256 } from '../lives/store.ts';
 import type { SimNode } from '../process/sim-node.ts';
 import { SimRandom } from '../world/sim-random.ts';
 import { World } from '../world/world.ts';
@@ -27,11 +30,18 @@ const slow = { tags: ['slow'], timeout: 300_000 };
  * Starts three nodes in region eu and three in region us. Each shard has only two readers, so one node outside the
  * shard's home region has no replica of it.
  */
-async function startRegions(regions: RegionProfile, chunks?: Profile['chunks']) {
+async function startRegions(regions: RegionProfile, chunks?: Profile['chunks'], more: Partial<Profile> = {}) {
   const world = new World({ seed: 1 });
   const layout = { founders: 3, spares: 3, initialShards: 1, hasLeases: true, compactEntries: 10_000 };
   const faultFree = { delayUs: { least: 50, most: 500 }, snapshotCutChance: 0, hasFlakyStore: false };
-  const profile = { ...productionProfileOf(world.random('profile')), ...layout, ...faultFree, regions, chunks };
+  const profile = {
+    ...productionProfileOf(world.random('profile')),
+    ...layout,
+    ...faultFree,
+    regions,
+    chunks,
+    ...more,
+  };
   const violations = new Violations(() => {});
   const cluster = new Cluster({ world, profile, violations, mutation: {} });
   const finish = async <T>(work: Promise<T>): Promise<T> => {
@@ -309,3 +319,36 @@ it('a reset of clicks and a domain’s site reach the other region, and outlast 
     expect(gatewayOf(node).tools.shards.map()?.domains).toMatchObject([{ site: sampleSite }]);
   expect(run.violations.found).toEqual([]);
 });
+
+it(
+  'every node of a read-only region lists the creates in event runs, also from chunks and after a change',
+  slow,
+  async () => {
+    const drawn = chunkProfileOf(new SimRandom(1));
+    const policy = { ...drawn.settings.policy, sealAfterMs: 5_000, sealAfterBytes: 1e6 };
+    const chunks = { ...drawn, maxHotBytes: 1e9, settings: { ...drawn.settings, policy } };
+    const run = await startRegions({ roundTripUs: 80_000, hasTwoHomes: false }, chunks, { hasEvents: true });
+    const { cluster, finish, until, gatewayOf } = run;
+    const home = gatewayOf(cluster.founders[0]);
+    const create = async (codes: readonly string[]) =>
+      finish(home.createBatch(codes.map((code) => ({ code, url: url + code }))));
+    await create(['cold', 'changed']);
+    await until(() => isCold(cluster));
+    await create(['hot', 'deleted']);
+    await finish(home.updateLink('changed', url, undefined));
+    await finish(home.deleteLink('deleted', undefined));
+    const listedAt = async (node: SimNode | undefined) => {
+      const { tools, deadlineMs } = gatewayOf(node);
+      return (
+        await finish(
+          new EventService({ ...tools, sha256 }, 0).list({ types: ['link.created'], limit: 10 }, { deadlineMs }),
+        )
+      ).events;
+    };
+    const events = await listedAt(cluster.founders[0]);
+    expect(events.map((event) => event.url)).toEqual(['cold', 'changed', 'hot', 'deleted'].map((code) => url + code));
+    expect(events.map(({ id }) => id.slice(-8))).toEqual(events.map(({ subject }) => runEventIdEnd(subject)));
+    for (const node of cluster.remotes) expect(await listedAt(node)).toEqual(events);
+    expect(run.violations.found).toEqual([]);
+  },
+);
