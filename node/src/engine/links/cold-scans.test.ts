@@ -8,6 +8,7 @@ import { chunkFormat } from '../../core/lifecycle/testing/chunk-format.ts';
 import type { Command } from '../../core/statemachine/commands/table.ts';
 import type { LinkSieve } from '../../core/statemachine/reads/base/cold-overlay.ts';
 import type { ReadOp, ReadResult, ReadResultOf } from '../../core/statemachine/reads/base/reads.ts';
+import { namespaces } from '../../core/statemachine/rows/keys.ts';
 import { createLink, createLinks, deleteLink, updateLink } from '../../core/statemachine/testing/commands.ts';
 import type { ColdTier } from '../../ports/cold-tier.ts';
 import { ShardsClient } from '../client/shards-client.ts';
@@ -103,6 +104,7 @@ it('fills its pages and skips nothing if most links pass', async () => {
 
 it('lists a creator’s links from local copies, in turns, and leaves unreadable ones to the cold thread', async () => {
   let nowMs = 0;
+  const reads: string[] = [];
   let isDamaged = (_offset: number): boolean => false;
   const local = new LocalChunkReader({
     reader: node.engine.deps.kv,
@@ -110,7 +112,8 @@ it('lists a creator’s links from local copies, in turns, and leaves unreadable
     codec,
     files: {
       read: (name, offset, length) => {
-        nowMs += 0.1;
+        nowMs += 2;
+        reads.push(`${name} ${offset}`);
         return isDamaged(offset) ? utf8('x'.repeat(length)) : node.files.blocking.read(name, offset, length);
       },
       closeFiles: () => {},
@@ -138,7 +141,16 @@ it('lists a creator’s links from local copies, in turns, and leaves unreadable
   // The thread borrows the index of one more chunk in each of the first reads.
   for (let i = 0; i < 3; i++) await coldLookups();
   expect(await coldLookups()).toBe(0);
-  expect(pause.mock.calls.length).toBeGreaterThan(40);
+  expect(pause.mock.calls.length).toBeGreaterThan(10);
+  // Links that share a block also share its read, in whichever order they are requested.
+  const needs = Array.from({ length: 100 }, (_, i) => (i % 2) * 3000 + (i >> 1)).map(
+    (number) => ({ kind: 'row', namespace: namespaces.link, suffix: utf8(codeOf(number)) }) as const,
+  );
+  const scattered = { ...defined(query.mock.calls[0], 'a query')[0], needs };
+  reads.length = 0;
+  expect(await tier.query(scattered, 60_000)).toEqual(await node.cold.query(scattered, 60_000));
+  expect(reads).toEqual([...new Set(reads)]);
+  expect(reads.length).toBeGreaterThan(1);
   isDamaged = (offset) => offset % 2 === 0;
   expect(await coldLookups()).toBeGreaterThan(0);
 });

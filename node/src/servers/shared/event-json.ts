@@ -9,26 +9,15 @@ import type { AuditEvent } from '../../core/statemachine/rows/event-row.ts';
 import { splitCredential } from '../../services/admin/audit-log/session-credential.ts';
 
 export function eventJson(event: AuditEvent): Json<typeof auditEvent> {
-  const {
-    id,
-    type,
-    actor,
-    credential,
-    subject,
-    target,
-    url,
-    otherDestinations,
-    creatorId,
-    outcome,
-    externalId,
-    clicks,
-  } = event;
+  const { id, type, actor, subject, target, url, otherDestinations, creatorId, outcome, externalId, clicks } = event;
+  const { credential, signInMethod } = splitCredential(event.credential);
   return {
     id,
     type,
     time: formatTimestamp(event.timeMs),
     actor,
-    ...splitCredential(credential),
+    credential,
+    signInMethod,
     subject,
     revision: isLinkEvent(type) && clicks === undefined ? event.revision : undefined,
     fields: event.fields.length > 0 ? event.fields : undefined,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { concatBytes } from '@shortlink/common/bytes.ts';
+import type { Block } from '../../../core/chunk/format/block.ts';
 import type { ChunkCodec } from '../../../core/chunk/format/chunk-codec.ts';
 import { decodeStoredBlock } from '../../../core/chunk/stored-block.ts';
 import type { ByteRange, ChunkTail } from '../../../core/chunk/tail/chunk-tail.ts';
@@ -51,8 +52,10 @@ export class LocalChunkReader {
   readonly #sets: ChunkSets;
   readonly #tails: BorrowedTails;
   readonly #disk: SlowDiskGuard;
-  /** Decompresses every block into the same buffer, because no block is used after its lookup. */
+  /** Decompresses every block into the same buffer, because no block is used after the next read. */
   readonly #blockCodec: ChunkCodec;
+  /** The block that is still in the buffers. */
+  #latest: { readonly name: string; readonly number: number; readonly block: Block } | undefined;
 
   constructor(options: LocalChunkReaderOptions) {
     this.#options = options;
@@ -72,6 +75,12 @@ export class LocalChunkReader {
    * next call of any method may overwrite the row.
    */
   find(scope: ShardScope, version: number, suffix: Uint8Array): Uint8Array | undefined {
+    this.#latest = undefined;
+    return this.findNext(scope, version, suffix);
+  }
+
+  /** Like `find`, for links in the order of their codes. It reuses the previous block if that may have the link. */
+  findNext(scope: ShardScope, version: number, suffix: Uint8Array): Uint8Array | undefined {
     const key = concatBytes(linkNamespace, suffix);
     for (const run of this.#sets.runs(scope, version) ?? []) {
       const candidate = this.#candidateIn(run, key);
@@ -85,6 +94,7 @@ export class LocalChunkReader {
 
   /** Returns false if no chunk has the link. Reads a block only in place of a filter that is not in memory. */
   mayContain(scope: ShardScope, version: number, suffix: Uint8Array): boolean {
+    this.#latest = undefined;
     const key = concatBytes(linkNamespace, suffix);
     const runs = this.#sets.runs(scope, version);
     if (runs === undefined) return true;
@@ -100,6 +110,7 @@ export class LocalChunkReader {
    * or evicted tails alive. Returns the number of bytes of shared memory that were released.
    */
   sweep(): number {
+    this.#latest = undefined;
     this.#options.files.closeFiles();
     return this.#tails.sweep();
   }
@@ -121,11 +132,14 @@ export class LocalChunkReader {
       if (page === undefined) return 'unknown';
       const number = tail.blockIn(page, key);
       if (number === undefined) return undefined;
-      const block = page.entry(number);
-      if (block.rawBytes > blockMaxRawBytes) return 'unknown';
-      const bytes = this.#readBytes(name, { offset: block.offset, length: block.storedBytes });
-      if (bytes === undefined) return 'unknown';
-      return decodeStoredBlock(tail, block, bytes, this.#blockCodec).get(key, concatBytes);
+      if (this.#latest?.number !== number || this.#latest.name !== name) {
+        const block = page.entry(number);
+        if (block.rawBytes > blockMaxRawBytes) return 'unknown';
+        const bytes = this.#readBytes(name, { offset: block.offset, length: block.storedBytes });
+        if (bytes === undefined) return 'unknown';
+        this.#latest = { name, number, block: decodeStoredBlock(tail, block, bytes, this.#blockCodec) };
+      }
+      return this.#latest.block.get(key, concatBytes);
     } catch (error) {
       if (error instanceof DecodeError) return 'unknown';
       throw error;
@@ -140,6 +154,7 @@ export class LocalChunkReader {
   }
 
   #readBytes(name: string, { offset, length }: ByteRange): Uint8Array | undefined {
+    this.#latest = undefined;
     const bytes = this.#disk.run(() => this.#options.files.read(name, offset, length));
     if (bytes !== undefined) this.#options.onRead(length);
     return bytes;

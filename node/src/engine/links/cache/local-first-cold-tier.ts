@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Looks up many links at once in this node's copies of chunks, on the calling thread. The links of a list are scattered
-// over the chunks, so each is in another block. Through the cold thread, each of them would cost an asynchronous read,
+// over the chunks, so most are in another block. Through the cold thread, each of them would cost an asynchronous read,
 // several buffers, and the place of a more useful block in the cache. Read `local-chunk-reader.ts` next.
-import { concatBytes } from '@shortlink/common/bytes.ts';
+import { compareBytes, concatBytes } from '@shortlink/common/bytes.ts';
 import type { ColdFound, ColdNeed } from '../../../core/statemachine/reads/base/cold-overlay.ts';
 import { namespaces } from '../../../core/statemachine/rows/keys.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -13,7 +13,7 @@ export interface LocalFirstOptions {
   /** Serves all other lookups, and those of the links that were not found here. */
   readonly cold: ColdTier;
   /** Is called only when a query has many links. */
-  readonly chunks: () => Pick<LocalChunkReader, 'find'>;
+  readonly chunks: () => Pick<LocalChunkReader, 'findNext'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   /** Resolves after the thread's other work has had its turn. */
   readonly pause: () => Promise<void>;
@@ -46,16 +46,17 @@ export class LocalFirstColdTier implements ColdTier {
     return { kind: 'found', found: query.needs.flatMap((_, i) => local[i] ?? others.next().value ?? []) };
   }
 
-  /** The result ends early at the deadline. */
+  /** Looks up the links in the order of their codes, so that neighbors share a block, and stops at the deadline. */
   async #findLocally(query: ColdQuery, deadlineMs: number): Promise<readonly (ColdFound | undefined)[]> {
     const { clock, pause } = this.#options;
     const chunks = this.#options.chunks();
-    const found: (ColdFound | undefined)[] = [];
+    const found = query.needs.map((): ColdFound | undefined => undefined);
+    const links = query.needs.flatMap((need, i) => (isLinkNeed(need) ? { suffix: need.suffix, i } : []));
     let turnEndMs = clock.monotonicMs() + turnMs;
-    for (const need of query.needs) {
-      const value = isLinkNeed(need) ? chunks.find(query, query.version, need.suffix) : undefined;
+    for (const { suffix, i } of links.sort((a, b) => compareBytes(a.suffix, b.suffix))) {
+      const value = chunks.findNext(query, query.version, suffix);
       // The next lookup may overwrite the value.
-      found.push(value && { kind: 'row', value: concatBytes(value) });
+      found[i] = value && { kind: 'row', value: concatBytes(value) };
       if (clock.monotonicMs() < turnEndMs) continue;
       await pause();
       if (clock.monotonicMs() >= deadlineMs) break;
