@@ -70,7 +70,7 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: analytics, writes, release, costs, import, everyday, scale, screens, shorteners, sustained).',
+    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: analytics, writes, release, costs, import, event-reads, everyday, scale, screens, shorteners, sustained).',
   },
   release: {
     kind: 'string',
@@ -230,7 +230,7 @@ export function usage(): string {
     '  analytics  time and exactness of reports over a year of clicks, compared with PostgreSQL',
     '  campaign   time and exactness of reports over --links visited links, in 512 MiB',
     '  events     CPU time of creates with and without the audit log',
-    '  event-reads  time to read pages of old events',
+    '  event-reads  time to read pages of old events, and to deliver them to a webhook',
     '  event-size   bytes per event of the audit log, on a volume and in chunks',
     '  webhooks     events per second to a receiver that takes 50 ms',
     '  click-storage  CPU time, rows and bytes of committing and folding a day of clicks, in one process',

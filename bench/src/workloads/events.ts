@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the cost of the audit log: the CPU time of creates with and without events, the size of an event, and the
-// time to read a page of old events.
+// time to read old events, in pages or through a webhook.
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
+import { eventually } from '../../../e2e/harness/wait.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
 import type { Target } from '../load/target.ts';
 import type { Processes } from '../machine/processes.ts';
@@ -20,6 +21,7 @@ import { seedLinks } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
 import { createTarget } from '../shortlink/targets.ts';
 import { gauge, storeBytes, uploadOnce } from '../shortlink/uploads.ts';
+import { startReceiver } from '../shortlink/webhook-receiver.ts';
 import { smallCaches } from './plan.ts';
 import type { BenchPlan } from './plan.ts';
 
@@ -84,7 +86,11 @@ interface OldLog {
   readonly cluster: TestCluster;
   readonly api: Api.Methods;
   readonly code: string;
+  /** A webhook that was paused before the first link was created. */
+  readonly webhook: { readonly id: string; readonly received: ReadonlySet<unknown> };
 }
+
+type Round = () => Promise<Record<'elapsedMs' | 'cpuMs', number>>;
 
 /** Each round continues where the previous one ended, so that no page is cached. */
 const readQueries: Readonly<Record<string, (log: OldLog) => EventQuery>> = {
@@ -95,23 +101,35 @@ const readQueries: Readonly<Record<string, (log: OldLog) => EventQuery>> = {
   'a filter without matches': () => ({ actor: 'nobody' }),
 };
 const eventsPerRound = 4000;
+const catchUpMaxMs = 120_000;
 
 export async function benchEventReads(plan: EventsPlan, processes: Processes): Promise<{ readonly text: string }> {
   const builds = [defaultBuild(), ...(plan.release === undefined ? [] : [await releaseBuild(plan.release)])];
   const logs: OldLog[] = [];
   for (const [i, build] of builds.entries()) {
     plan.progress(`creating links in the ${build.name}`);
-    const cluster = await start(plan, processes, setups.on, { index: i, build, settings: smallCaches });
+    const settings = [...smallCaches, 'webhooks.allowedNetworks=127.0.0.1'];
+    const cluster = await start(plan, processes, setups.on, { index: i, build, settings });
     const node = cluster.node(0);
+    const { api } = connect({ nodes: [node.api] });
+    const { url, ids: received } = await startReceiver(processes, 0);
+    const { id } = await api.createWebhook({ body: { url } });
+    await api.updateWebhook({ id, body: { paused: true } });
     const [link] = await seedLinks(node, plan.links, seed);
     await uploadOnce(node);
-    logs.push({ cluster, api: connect({ nodes: [node.api] }).api, code: defined(link, 'a link').code });
+    logs.push({ cluster, api, code: defined(link, 'a link').code, webhook: { id, received } });
   }
   await untilQuiet(logs.flatMap(({ cluster }) => cluster.pids()));
   const rows: string[][] = [];
-  for (const [name, queryOf] of Object.entries(readQueries)) {
+  const readers = Object.entries(readQueries).map(([name, queryOf]) => ({
+    name,
+    contenders: logs.map((log) => pageReader(log, queryOf(log))),
+  }));
+  // A webhook continues until it notices its pause, so half of the events are left as a margin.
+  const perRound = Math.min(eventsPerRound, plan.links / 2 / (warmUpRounds + plan.rounds));
+  readers.push({ name: '1,000 to a webhook', contenders: logs.map((log) => webhookReader(log, perRound)) });
+  for (const { name, contenders } of readers.filter((reader) => plan.isSelected(reader.name))) {
     plan.progress(name);
-    const contenders = logs.map((log) => pageReader(log, queryOf(log)));
     await interleave(contenders, warmUpRounds);
     for (const [i, rounds] of (await interleave(contenders, plan.rounds)).entries()) {
       const medians = (['elapsedMs', 'cpuMs'] as const).map((figure) => median(rounds.map((round) => round[figure])));
@@ -122,18 +140,40 @@ export async function benchEventReads(plan: EventsPlan, processes: Processes): P
 }
 
 /** Returns a function that reads one round of pages, and returns the average cost of a page. */
-function pageReader({ cluster, api }: OldLog, query: EventQuery): () => Promise<Record<'elapsedMs' | 'cpuMs', number>> {
-  const cpuMs = (): number => 1000 * defined(cpuSeconds(cluster.pids()), 'the CPU time from /proc');
+function pageReader({ cluster, api }: OldLog, query: EventQuery): Round {
   const pages = query.actor === undefined ? eventsPerRound / (query.limit ?? 100) : 4;
   let cursor: string | undefined;
   return async () => {
-    const [startMs, startCpuMs] = [performance.now(), cpuMs()];
+    const [startMs, startCpuMs] = [performance.now(), cpuMsOf(cluster)];
     for (let i = 0; i < pages; i++) {
       const page = await api.listEvents({ ...query, cursor });
       cursor = page.more ? page.cursor : undefined;
     }
-    return { elapsedMs: (performance.now() - startMs) / pages, cpuMs: (cpuMs() - startCpuMs) / pages };
+    return { elapsedMs: (performance.now() - startMs) / pages, cpuMs: (cpuMsOf(cluster) - startCpuMs) / pages };
   };
+}
+
+/** Returns a function that lets the webhook catch up by `events`, and returns the cost of 1,000 deliveries. */
+function webhookReader({ cluster, api, webhook: { id, received } }: OldLog, events: number): Round {
+  return async () => {
+    const paused = received.size;
+    await api.updateWebhook({ id, body: { paused: false } });
+    await eventually('the first delivery', () => received.size > paused);
+    const [startMs, startCpuMs, before] = [performance.now(), cpuMsOf(cluster), received.size];
+    await eventually('the deliveries', () => received.size >= paused + events, catchUpMaxMs);
+    const thousands = (received.size - before) / 1000;
+    const cost = {
+      elapsedMs: (performance.now() - startMs) / thousands,
+      cpuMs: (cpuMsOf(cluster) - startCpuMs) / thousands,
+    };
+    await api.updateWebhook({ id, body: { paused: true } });
+    await untilQuiet(cluster.pids());
+    return cost;
+  };
+}
+
+function cpuMsOf(cluster: TestCluster): number {
+  return 1000 * defined(cpuSeconds(cluster.pids()), 'the CPU time from /proc');
 }
 
 export async function benchEventSize(plan: EventsPlan, processes: Processes): Promise<{ readonly text: string }> {

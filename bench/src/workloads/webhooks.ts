@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures how fast a webhook delivers a backlog to a receiver that takes 50 ms, and the nodes' CPU time per event.
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { connect } from '@shortlink/client';
 import { defined } from '@shortlink/common/assert.ts';
 import { eventually } from '../../../e2e/harness/wait.ts';
@@ -12,18 +9,12 @@ import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
 import { renderMachine, renderTable } from '../report/text.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
+import { startReceiver } from '../shortlink/webhook-receiver.ts';
 import type { BenchPlan } from './plan.ts';
 
 interface WebhooksPlan extends BenchPlan {
   readonly nodes: number;
   readonly links: number;
-}
-
-interface Received {
-  readonly ids: Set<unknown>;
-  requests: number;
-  firstAtMs: number | undefined;
-  lastAtMs: number;
 }
 
 const respondMs = 50;
@@ -35,8 +26,8 @@ export async function benchWebhooks(plan: WebhooksPlan, processes: Processes): P
   const settings = ['webhooks.allowedNetworks=127.0.0.1'];
   const cluster = await startCluster(processes, { directory, basePort, nodes, settings });
   const { api } = connect({ nodes: [cluster.node(0).api], timeoutMs: 60_000 });
-  const received: Received = { ids: new Set(), requests: 0, firstAtMs: undefined, lastAtMs: 0 };
-  const { id } = await api.createWebhook({ body: { url: await startReceiver(processes, received) } });
+  const received = await startReceiver(processes, respondMs);
+  const { id } = await api.createWebhook({ body: { url: received.url } });
   await api.updateWebhook({ id, body: { paused: true } });
   plan.progress('creating links');
   for (let at = 0; at < links; at += batchLinks) {
@@ -61,21 +52,4 @@ export async function benchWebhooks(plan: WebhooksPlan, processes: Processes): P
     [row],
   );
   return { text: `${renderMachine(describeMachine(directory))}\n\n${table}` };
-}
-
-async function startReceiver(processes: Processes, received: Received): Promise<string> {
-  const server = createServer((request, response) => {
-    received.ids.add(request.headers['webhook-id']);
-    received.requests++;
-    received.lastAtMs = performance.now();
-    received.firstAtMs ??= received.lastAtMs;
-    request.resume();
-    setTimeout(() => response.writeHead(204).end(), respondMs);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  processes.add(async () => {
-    server.close().closeAllConnections();
-    await once(server, 'close');
-  });
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
