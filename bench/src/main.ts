@@ -10,6 +10,7 @@ import { cpuRatioOf, ratioOf, typicalRound } from './report/comparison.ts';
 import type { Comparison } from './report/comparison.ts';
 import { Progress } from './report/progress.ts';
 import { renderComparisons } from './report/text.ts';
+import { benchAge } from './workloads/age.ts';
 import { benchAnalytics } from './workloads/analytics.ts';
 import { benchBackup } from './workloads/backup.ts';
 import { benchCaches } from './workloads/caches.ts';
@@ -109,6 +110,7 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     size: async () => size(sized, flags, processes),
     search: async () => benchSearch({ ...sized, settings: flags.set }, processes),
     series: async () => benchSeries(),
+    age: async () => benchAge(plan),
     planners: async () => benchPlanners(plan),
     import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     split: async () => benchSplit({ ...served, nodes: flags.nodes }, processes),

@@ -34,6 +34,7 @@ export const workloads = [
   'scale',
   'screens',
   'planners',
+  'age',
   'size',
   'search',
   'series',
@@ -70,7 +71,7 @@ const flags = {
   rows: {
     kind: 'string',
     default: '',
-    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: analytics, writes, release, costs, import, event-reads, everyday, scale, screens, shorteners, sustained).',
+    help: 'Measure only the report rows whose name contains this text, or one of several separated by | (workloads: age, analytics, writes, release, costs, import, event-reads, everyday, scale, screens, shorteners, sustained).',
   },
   release: {
     kind: 'string',
@@ -237,6 +238,7 @@ export function usage(): string {
     '  load       time, CPU and memory of loading --links generated links into an object store, which --loaded keeps',
     '  scale      rebuild, redirects, everyday load, restart, backup, repair, export, console and search of three nodes with the links of load',
     '  screens    time of each screen and command on one node with --links varied links, as an administrator and as the largest owner',
+    '  age        bytes that a small shard stores, rewrites, uploads and backs up in each of ten simulated years, in one process',
     '  size       startup, memory, snapshot, creates and redirects of one node with --links links, and with 10% of that number',
     '  search     build time, memory and query latency of a search index of --links links; creates with and without the index',
     '  import     time, CPU time and memory of imports, exports and building the search index',
