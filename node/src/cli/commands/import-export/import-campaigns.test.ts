@@ -20,7 +20,10 @@ test('each flag that a question suggests resolves it, also for a bulk load', asy
   ]);
   expect(suggested).toHaveLength(3);
   for (const flags of suggested)
-    expect(await load(...flags)).toMatchObject({ exitCode: 0, out: expect.stringContaining('1 created') as string });
+    expect(await load(...flags)).toMatchObject({
+      exitCode: 0,
+      out: expect.stringContaining('1 would be created') as string,
+    });
 });
 
 test('a campaign sheet imports as separate links, whose export has short URLs and imports again', async () => {
