@@ -101,7 +101,7 @@ export class MergedRows {
     const { firstKey, lastKey } = input.object;
     await this.#readHeadBefore(firstKey, chunks, options.retention);
     const all = [{ gte: firstKey, lt: keyAfter(lastKey) }];
-    // Older runs supersede nothing, but may have the newest head of a stream: deleting a message rewrites only its batch.
+    // Older runs supersede nothing, but may have the newest head of a stream, which a split copies before the messages.
     const streams = rangesFrom(Uint8Array.of(namespaces.stream), all);
     const runs = runsOf(chunks);
     const onlySource = runs.findIndex((run) => run.chunks.includes(input));
