@@ -4,12 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { freePort } from '../../e2e/harness/ports.ts';
 import { Fence, waitWhileFenced } from './fence.ts';
 import { LocalMetrics } from './telemetry/local-metrics.ts';
 import { MetricsHub } from './telemetry/metrics-hub.ts';
 
 const logger = pino({ level: 'silent' });
-const port = 21_000 + (process.pid % 10_000);
+const port = await freePort();
 let directory: string;
 let path: string;
 let fence: Fence;
