@@ -179,6 +179,16 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     reason: 'the benchmark runs the chunk driver on in-memory ports, because its chunks do not exist',
   },
   {
+    from: 'bench/src/age/aging-node.ts',
+    to: 'node/src/engine/cold/testing/chunk-cluster.ts',
+    reason: 'the benchmark runs the engine and its chunk work in simulated time, because it covers ten years',
+  },
+  {
+    from: 'bench/src/age/chunk-bucket.ts',
+    to: 'node/sim/object-store/memory-bucket.ts',
+    reason: 'the benchmark counts the bytes in the stores of that simulated node',
+  },
+  {
     from: 'bench/src/workloads/planners.ts',
     to: 'node/src/core/cluster/testing/fake-groups.ts',
     reason: 'the benchmark carries out membership plans without Raft',

@@ -5,7 +5,6 @@ import { setImmediate } from 'node:timers/promises';
 import { assert, defined } from '@shortlink/common/assert.ts';
 import { formatProblem } from '@shortlink/common/config/options.ts';
 import { dayMs } from '@shortlink/common/durations.ts';
-import type { MemoryBucket } from '../../../node/sim/object-store/memory-bucket.ts';
 import { zlibChunkCodec } from '../../../node/src/adapters/system/zlib-chunk-codec.ts';
 import { loadConfig } from '../../../node/src/config/load.ts';
 import type { Config } from '../../../node/src/config/options.ts';
@@ -21,6 +20,7 @@ import type { ServiceDependencies } from '../../../node/src/services/shared/depe
 import { chunkWorkSettings } from '../../../node/src/threads/chunk/chunk-settings.ts';
 import { engineConfig } from '../../../node/src/threads/engine/engine-settings.ts';
 import { linkPolicy } from '../../../node/src/threads/gateway/link-policy.ts';
+import type { ChunkBucket } from './chunk-bucket.ts';
 
 export interface AgingNode {
   readonly config: Config;
@@ -35,8 +35,8 @@ export interface AgingNode {
 }
 
 interface AgingOptions {
-  readonly objects: MemoryBucket;
-  readonly backups: MemoryBucket;
+  readonly objects: ChunkBucket;
+  readonly backups: ChunkBucket;
   /** Replaces `chunks.mergeTargetBytes`. A chunk's dictionary and its training sample shrink in proportion. */
   readonly chunkBytes: number;
 }

@@ -13,19 +13,17 @@ import { ClickRecorder } from '../../../node/src/services/analytics/clicks/recor
 import { linkSeries } from '../../../node/src/services/shared/link-series.ts';
 import { noMetrics } from '../../../node/src/telemetry/sink.ts';
 import { generatedUrls } from '../urls/generated-urls.ts';
-import { everydayRates } from '../workloads/plan.ts';
 import type { AgingNode } from './aging-node.ts';
 
 export interface Usage {
   readonly createsPerDay: number;
-  readonly hasClicks: boolean;
+  readonly clicksPerDay: number;
   readonly purgeEveryDays: number;
 }
 
 const expiringShare = 0.1;
 const lifetimeMs = 30 * dayMs;
 const owners = 4;
-const clicksPerCreate = everydayRates.redirectsPerSecond / everydayRates.createsPerSecond;
 /** As in `bench click-storage` with 72 billion links. */
 const clicksPerVisitedLink = 3;
 const timeoutMs = 30_000;
@@ -50,7 +48,7 @@ export class DailyUse {
   async day(): Promise<void> {
     this.#days++;
     await this.#create();
-    if (this.#usage.hasClicks) await this.#click();
+    if (this.#usage.clicksPerDay > 0) await this.#click();
     if (this.#days % this.#usage.purgeEveryDays === 0) await this.#purge();
   }
 
@@ -70,9 +68,9 @@ export class DailyUse {
   /** A link's visits fall in inverse proportion to its age, from its second day on. */
   async #click(): Promise<void> {
     const { tools, config } = this.#node;
-    const { createsPerDay } = this.#usage;
+    const { createsPerDay, clicksPerDay } = this.#usage;
     const series = [overviewSeries(undefined)];
-    for (let left = clicksPerCreate * createsPerDay; left > 0; left -= clicksPerVisitedLink) {
+    for (let left = clicksPerDay; left > 0; left -= clicksPerVisitedLink) {
       const newer = Math.floor(createsPerDay * ((1 + this.#lasting.length / createsPerDay) ** this.#random() - 1));
       const link = defined(this.#lasting.at(-1 - newer), 'a link');
       series.push(linkSeries(link), overviewSeries(link.creatorId));

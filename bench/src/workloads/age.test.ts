@@ -10,7 +10,7 @@ import type { Period } from './age.ts';
 it('seals once a day, counts the outputs of merges as rewritten, and deletes what they replace', async () => {
   const objects = new ChunkBucket();
   const put = vi.spyOn(objects, 'put');
-  const life = { createsPerDay: 2, purgeEveryDays: 5, hasClicks: true, chunkBytes: 65_536, periods: 2, periodDays: 9 };
+  const life = { createsPerDay: 2, purgeEveryDays: 5, clicksPerDay: 33, chunkBytes: 65_536, periods: 2, periodDays: 9 };
   const periods: Period[] = [];
   for await (const period of periodsOf(life, objects)) periods.push(period);
   const chunks = await Promise.all(

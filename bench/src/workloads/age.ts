@@ -32,8 +32,9 @@ export interface Period {
 
 const decade = { periods: 10, periodDays: 365, chunkBytes: 64 * 1024 };
 const lives: Readonly<Record<string, Life>> = {
-  'creates and expiry': { ...decade, createsPerDay: 20, hasClicks: false, purgeEveryDays: Infinity },
-  'with clicks and purges': { ...decade, createsPerDay: 2, hasClicks: true, purgeEveryDays: 91 },
+  'creates and expiry': { ...decade, createsPerDay: 20, clicksPerDay: 0, purgeEveryDays: Infinity },
+  // A link gets about as many clicks as at the design load. Their rows take most of the time, so there are fewer links.
+  'with clicks and purges': { ...decade, createsPerDay: 2, clicksPerDay: 33, purgeEveryDays: 91 },
 };
 
 export async function benchAge(plan: BenchPlan): Promise<{ readonly text: string }> {
