@@ -134,9 +134,12 @@ function contextOf(cluster: Installation, request: VolumeRequest, source: Store 
     return { objects: defined(store, url).connect(user), codec: simCodec };
   };
   const scratch = { objects: new SimObjectStore({ ...user, bucket: new MemoryBucket() }), codec: simCodec };
+  const from = open(request.from.url);
+  // Like the command, use one client for both roles, by which the restore recognizes that the stores are the same.
+  const isSame = request.from.url === objects.url;
   return {
     ...user,
-    from: open(request.from.url),
+    from,
     backups: request.backups && open(request.backups.url),
     backupsUrl: request.backups?.url,
     chunkCopies: files,
@@ -144,8 +147,8 @@ function contextOf(cluster: Installation, request: VolumeRequest, source: Store 
       request.replaces === true
         ? { reader: new FakeDisk(platter.fork()), openScratch: async () => scratch }
         : undefined,
-    to: open(objects.url),
-    toUrl: request.from.url === objects.url ? undefined : objects.url,
+    to: isSame ? from : open(objects.url),
+    toUrl: isSame ? undefined : objects.url,
     sleep: async (durationMs) => world.sleep(durationMs * 1000),
     yieldThread: async () => {},
     onProgress: request.onProgress,
