@@ -66,10 +66,8 @@ test('exports one row per link, and every combination once across pages', async 
     { code: 'quiet', clicks: 0 },
     { code: 'busy', clicks: 11_000 },
   ]);
-  const rows = await combinationRows();
-  const rest = rows.filter(({ code }) => code === 'busy');
-  expect(rows).toHaveLength(rest.length + 1);
-  expect(rows.find(({ code }) => code === 'new')).toEqual({
+  const [first, ...rest] = await combinationRows();
+  expect(first).toEqual({
     destination: 'https://example.com/',
     code: 'new',
     deleted: false,
@@ -85,7 +83,7 @@ test('exports one row per link, and every combination once across pages', async 
   });
   expect([rest.length, new Set(rest.map((row) => row.start + row.referrer)).size]).toEqual([11_000, 11_000]);
   const lines = (await (await download('rows=combinations&format=ndjson')).text()).trimEnd().split('\n');
-  expect(lines).toEqual(rows.map((row) => JSON.stringify(row)));
+  expect(lines).toEqual([first, ...rest].map((row) => JSON.stringify(row)));
 
   await api.request('DELETE', '/api/v1/links/busy');
   api.shards.nowMs += 40 * 86_400_000;

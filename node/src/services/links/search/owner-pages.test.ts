@@ -185,14 +185,15 @@ test('an unfinished count has neither a total nor a next page', async () => {
   expect(tags).toMatchObject(unfinished);
 });
 
-test('an export of all links reads them in the order of their codes, unless they fit on one page', async () => {
+test('a large export of all links reads them in the order of their codes', async () => {
   const { dependencies, add, list } = setUp();
   const codes = times(400, codeOf);
   await add(codes.map((code) => ({ code })));
   const search = memorySearch(dependencies);
   const query = { creatorId: undefined, utm: [], anyOrder: true };
-  expect(await list(search, { ...query, limit: 400 })).not.toEqual(codes.toSorted());
-  expect(await list(search, { ...query, limit: 399 })).toEqual(codes.toSorted());
+  const newestFirst = await list(search, { ...query, limit: 100 });
+  expect(newestFirst).not.toEqual(codes.toSorted());
+  expect(await list(search, { ...query, limit: 2 })).toEqual(codes.toSorted());
 });
 
 test('many slow totals that take turns all become whole', async () => {

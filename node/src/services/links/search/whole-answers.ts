@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides where the answer to a query comes from. The search index answers first. If it lacks links, the shards answer
 // instead: through the creator index for one owner (owner-pages.ts and owner-totals.ts), and by a scan of all links for
-// an export. Other queries across all owners keep the index's answer, which says that it is incomplete. An export without
-// a filter scans whenever it has more than one page.
+// an export. Other queries across all owners keep the index's answer, which says that it is incomplete.
 import { compareBytes, compareUtf8, keyAfter, utf8 } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
 import { levelOf } from '../../../core/cluster/cluster-map.ts';
-import type { LinkFilter, SearchHit } from '../../../ports/search-index.ts';
+import type { SearchHit } from '../../../ports/search-index.ts';
 import { boundedName } from '../../shared/bounded-name.ts';
 import { currentMap, retryMoved } from '../../shared/find-shard.ts';
 import { readLinkRange } from '../../shared/link-range.ts';
@@ -29,6 +28,9 @@ export interface HitPage extends Omit<IndexResponse, 'hits' | 'codes' | 'tags' |
   readonly next: SearchCursor | undefined;
 }
 
+/** An export of all links scans them if they fill this many pages. */
+const scannedMinPages = 200;
+
 /** Answers a request for a summary or for counts. @throws ServiceError */
 export async function wholeTotals(query: ShardQuery & WithScans): Promise<IndexResponse> {
   const response = await query.queryIndex(query.request);
@@ -50,9 +52,9 @@ export async function wholePage(
   if (owner !== undefined && cursor.owner !== undefined)
     return withTotal(owner, await readOwnerPage(owner, cursor.owner, limit));
 
+  if (anyOrder && cursor.hit === undefined && (await isMostOfLargeCluster(query, limit)))
+    return scanPage(query, { afterCode: '' }, limit);
   const response = await query.queryIndex(query.request);
-  const beginsLongExport = anyOrder && cursor.hit === undefined && response.hits.length > limit;
-  if (beginsLongExport && selectsMostLinks(filter)) return scanPage(query, { afterCode: '' }, limit);
   if (anyOrder ? response.complete : response.truncated !== true) return pageOf(response, limit);
   if (owner === undefined)
     return anyOrder ? scanPage(query, { afterCode: '', floor: cursor.hit }, limit) : pageOf(response, limit);
@@ -61,12 +63,14 @@ export async function wholePage(
   return withTotal(owner, await firstOwnerPage(owner, response, limit, anyOrder), response.total);
 }
 
-/**
- * A scan reads each block of a chunk once, whereas the order of the index needs another block for every link. That costs
- * ten times as much per link (bench/README.md), so a scan is cheaper at any size if a tenth of the links match.
- */
-function selectsMostLinks({ statuses = ['active'], ...others }: LinkFilter): boolean {
-  return statuses.includes('active') && Object.values(others).flatMap((value) => value ?? []).length === 0;
+/** A scan reads each block of a chunk once, whereas the order of the index needs another block for every link. */
+async function isMostOfLargeCluster({ request, queryIndex }: ShardQuery, limit: number): Promise<boolean> {
+  const { statuses = ['active'], ...others } = request.filter;
+  const conditions = Object.values(others).flatMap((value) => value ?? []);
+  if (!statuses.includes('active') || conditions.length > 0) return false;
+  const countUpTo = Math.min(limits.searchMaxTotal, scannedMinPages * limit);
+  const { total } = await queryIndex({ type: 'links', filter: request.filter, countUpTo, limit: 1 });
+  return total === countUpTo;
 }
 
 function pageOf(response: IndexResponse, limit: number): HitPage {
