@@ -49,7 +49,12 @@ describe('a merge', () => {
     expect(plan({ isLeader: false })).toBeUndefined();
   });
 
-  const erasure = (chunk: string, hasWitnesses = false, deadBytes = 0) => ({ chunk, deadBytes, hasWitnesses });
+  const erasure = (chunk: string, hasWitnesses = false, deadBytes = 0) => ({
+    chunk,
+    deadBytes,
+    hasWitnesses,
+    isUrgent: false,
+  });
 
   it('is started early to erase a chunk, and includes all newer runs unless they can be witnesses', () => {
     const command = (one: Erasure, runs = runsOf(chunks.slice(1))): unknown => {
@@ -63,6 +68,9 @@ describe('a merge', () => {
     expect(command(erasure('merged meanwhile', true))).toBeUndefined();
     const due = { ...merge, inputs: ['c4', 'c3', 'c2', 'c1'] };
     expect(command(erasure('c4', true), runsOf(chunks)), 'a merge that is due takes precedence').toEqual(due);
+    const urgent = (chunk: string): unknown => command({ ...erasure(chunk, true), isUrgent: true }, runsOf(chunks));
+    expect(urgent('c4'), 'unless the erasure is urgent').toEqual({ ...merge, inputs: ['c4'], hasWitnesses: true });
+    expect(urgent('merged meanwhile')).toEqual(due);
   });
 
   it('is not started to erase messages while the disk lacks space for the outputs', () => {

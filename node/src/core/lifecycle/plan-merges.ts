@@ -14,6 +14,8 @@ export interface Erasure {
   readonly deadBytes: number;
   /** False below `witnessLevel`, where the chunk must be merged with its run and all newer ones. */
   readonly hasWitnesses: boolean;
+  /** True if the erasure has waited so long that further merges would put its deadline at risk. */
+  readonly isUrgent: boolean;
 }
 
 export interface MergeInput {
@@ -102,11 +104,19 @@ export function planSlice(input: MergeInput, inputs: readonly ChunkRecord[]): Me
   return isLeader ? { kind: 'propose', command: { type: 'mergeAbandoned', merge: merge.id } } : undefined;
 }
 
-/** A merge that is due goes first. It may erase the same data, and a long series of erasures must not slow lookups. */
+/**
+ * A merge that is due goes before an erasure that is not urgent. It may erase the same data, and a long series of
+ * erasures would slow lookups.
+ */
 function planBegin(input: MergeInput): MergeWork | undefined {
   const { runs, policy, erasures = [] } = input;
   const due = limitToDiskSpace(chooseMerge(runs, policy), input);
-  if (due.length > 0) return proposal(due, input);
+  if (due.length === 0) return planErasure(input);
+  return (erasures.some(({ isUrgent }) => isUrgent) ? planErasure(input) : undefined) ?? proposal(due, input);
+}
+
+function planErasure(input: MergeInput): MergeWork | undefined {
+  const { runs, erasures = [] } = input;
   for (const { chunk, hasWitnesses } of erasures) {
     const isErased = ({ object }: ChunkRecord): boolean => object.name === chunk;
     const read = runs

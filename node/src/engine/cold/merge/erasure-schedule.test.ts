@@ -93,6 +93,15 @@ it('a chunk with deleted messages is merged once it is old enough', async () => 
   expect(await overdue(0)).toEqual([false, false, false, false, true, true]);
 });
 
+it('an erasure becomes urgent when it has waited for a quarter of the search interval', async () => {
+  const { schedule, search, roundAfter } = await scheduleOf([chunk('1')], { ageMs: settings.rewriteAfterMs });
+  await search();
+  roundAfter(0.2 * settings.searchEveryMs);
+  expect(schedule.overdue(1)).toMatchObject([{ isUrgent: false }]);
+  roundAfter(0.05 * settings.searchEveryMs);
+  expect(schedule.overdue(1)).toMatchObject([{ isUrgent: true }]);
+});
+
 it('a chunk that appears after a search is not merged until the next search', async () => {
   const [made, clean] = [chunk('1'), chunkOfRows(`${chunkPrefix(clusterId, 1)}2`, [batchRow('events', 2, 'here')])];
   const { schedule, watch, search } = await scheduleOf([made, clean], { ageMs: settings.rewriteAfterMs });

@@ -33,7 +33,7 @@ type ErasureRole = Pick<NodeRole, 'leads' | 'lowDiskShards'> & {
   readonly map: Pick<ClusterMap, 'succession' | 'clock' | 'level'>;
 };
 
-interface Found extends Erasure {
+interface Found extends Omit<Erasure, 'isUrgent'> {
   /** The time at which the chunk was written, according to the object store's clock. */
   readonly writtenMs: number;
   /** True once a merge of this chunk has started. If the merge is abandoned, the retry waits for the next scan. */
@@ -63,6 +63,8 @@ interface Search {
 const settleMaxMs = 60 * 60_000;
 /** Caps the first-scan delay at this fraction of the scan interval. */
 const settleShare = 0.1;
+/** Erasures yield to other merges for this fraction of the scan interval, which is half of the time that they have. */
+const patienceShare = 0.25;
 /** The scan interval for a shard whose nodes are low on disk space. */
 const urgentEveryMs = 60 * 60_000;
 /**
@@ -134,7 +136,9 @@ export class ErasureSchedule {
 
   /** Returns the chunks that must be rewritten now, oldest run first. */
   overdue(shard: ShardId): readonly Erasure[] {
-    return (this.#found.get(shard) ?? []).filter(({ wasMerged }) => !wasMerged);
+    const waitedMs = this.#context.clock.monotonicMs() - (this.#searchedAtMs.get(shard) ?? Number.POSITIVE_INFINITY);
+    const isUrgent = waitedMs >= patienceShare * this.#settings.searchEveryMs;
+    return (this.#found.get(shard) ?? []).flatMap((one) => (one.wasMerged ? [] : { ...one, isUrgent }));
   }
 
   #follow(shard: ShardId, { chunks, merge }: LifecycleRecords, isDivided: boolean): void {
