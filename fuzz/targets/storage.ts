@@ -37,7 +37,7 @@ import {
 } from '../../node/src/core/links/rows/former-destinations.ts';
 import { decodeVersion, encodeVersion } from '../../node/src/core/links/rows/link-history.ts';
 import type { LinkVersion } from '../../node/src/core/links/rows/link-history.ts';
-import { decodeLinkRow, encodeDeadLink, encodeLiveLink, withRunMark } from '../../node/src/core/links/rows/link-row.ts';
+import { decodeLinkRow, encodeDeadLink, encodeLiveLink } from '../../node/src/core/links/rows/link-row.ts';
 import { newLinkRowsProblem } from '../../node/src/core/links/rows/new-link-rows.ts';
 import { resultFromDedupRow, encodeDedupRow } from '../../node/src/core/statemachine/dedup-row.ts';
 import { decodeEntry, encodeEntry } from '../../node/src/core/statemachine/entry-codec.ts';
@@ -139,7 +139,7 @@ export const targets: readonly Target[] = [
   {
     name: 'link-row',
     samples: [
-      ...plausibleLinks(24).map(encodeLiveLink),
+      ...plausibleLinks(24).map((one) => encodeLiveLink(one)),
       ...plausibleLinks(3).map((link) => encodeLiveLink({ ...link, ...attributes })),
       encodeDeadLink({ reason: 'expired', timeMs: 5, revision: 300 }),
     ],
@@ -149,7 +149,7 @@ export const targets: readonly Target[] = [
   {
     name: 'marked-link-row',
     samples: plausibleLinks(3).map((link) =>
-      withRunMark(encodeLiveLink({ ...link, ...attributes }), encodeRunMark({ keepMs: 9000, offsetMs: 300 })),
+      encodeLiveLink({ ...link, ...attributes }, encodeRunMark({ keepMs: 9000, offsetMs: 300 })),
     ),
     parse: (bytes) => creationIn('abc', bytes),
     errors: ['DecodeError'],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { concatBytes, utf8 } from '@shortlink/common/bytes.ts';
 import fc from 'fast-check';
-import { encodeDeadLink, encodeLiveLink, withRunMark } from '../../links/rows/link-row.ts';
+import { encodeDeadLink, encodeLiveLink } from '../../links/rows/link-row.ts';
 import type { Link } from '../../links/rows/link.ts';
 import { encodeIndexRow, indexTombstone } from '../../statemachine/rows/index-row.ts';
 import { creatorIndexSuffix, expiryIndexSuffix, linkSuffix, namespaces } from '../../statemachine/rows/keys.ts';
@@ -132,8 +132,8 @@ export const linkRows: fc.Arbitrary<ChunkRow[]> = fc
       {
         weight: 1,
         arbitrary: fc
-          .tuple(link.map(linkRow), fc.nat(2))
-          .map(([{ key, value }, mark]) => ({ key, value: withRunMark(value, Uint8Array.of(mark)) })),
+          .tuple(link, fc.nat(2))
+          .map(([one, mark]) => ({ ...linkRow(one), value: encodeLiveLink(one, Uint8Array.of(mark)) })),
       },
       {
         weight: 1,

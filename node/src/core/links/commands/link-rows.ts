@@ -93,7 +93,7 @@ export function linkRowOf(code: string): PointRow {
 
 /** Writes the row of a link and updates its indexes. `before` is the currently indexed row, if any. */
 export function putLinkRow(context: ApplyContext, code: string, row: LinkRow, before?: LinkRow): void {
-  putRow(context, namespaces.link, linkSuffix(code), encodeLinkRow(row));
+  putRow(context, namespaces.link, linkSuffix(code), encodeLinkRow(row, context.runMark));
   updateIndexes(context, linkIndexes(context.state), before, row);
 }
 

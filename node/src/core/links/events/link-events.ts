@@ -119,18 +119,17 @@ export function recordingEvents(last: Command | undefined, apply: ApplyCommand):
 /** A command that creates links advances the revision, so no row is read before it, and none is decoded. */
 function applyCreates(context: ApplyContext, command: Command, apply: ApplyCommand, runs: RunWriter): CommandResult {
   const before = context.state.revision;
-  const result = apply(command.type === 'createLinks' ? { ...context, runMark: runs.mark(context) } : context, command);
+  const result = apply(runs.marking(context), command);
   const { revision } = context.state;
   if (revision === before) return result;
   if (result.kind === 'linksCreated') {
     const skipped = new Set(result.created.notCreated.map(({ row }) => row));
     let next = result.created.firstRevision;
     for (const { code, item } of linksOf(command))
-      if (!skipped.has(item)) runs.addMarked(context, runMember(command, item, code, next++));
+      if (!skipped.has(item)) runs.add(context, runMember(command, item, code, next++));
   } else {
     const { code, item } = defined(linksOf(command)[0], 'link of a create');
-    const row = defined(storedRow(context, code, undefined), 'row of a new link');
-    runs.add(context, runMember(command, item, code, revision), row);
+    runs.add(context, runMember(command, item, code, revision));
   }
   return result;
 }
@@ -146,7 +145,8 @@ function applyChanges(
   const cold = coldLookupOf(command);
   const before = links.map(({ code }) => storedRow(context, code, cold));
   const removed = audit && removedLink(context, command, before[0]);
-  const result = apply(context, command);
+  const runs = before[0] === undefined ? audit?.runs : undefined;
+  const result = apply(runs?.marking(context) ?? context, command);
   const rows = new NewRows(context);
   for (const [i, { code, item }] of links.entries()) {
     const old = before[i];
@@ -154,11 +154,11 @@ function applyChanges(
     if (row === undefined || (old !== undefined && equalBytes(old, row))) continue;
     keepOrigin(context, command, fromUtf8(code), old);
     if (audit === undefined) continue;
-    const { command: settings, runs, reserved } = audit;
+    const { command: settings, reserved } = audit;
     const { isDead, revision } = decodeLinkLife(row);
     const subject = settings.codes[reserved + i];
-    if (runs !== undefined && old === undefined && !isDead) {
-      runs.add(context, runMember(command, item, code, revision), row);
+    if (runs !== undefined && !isDead) {
+      runs.add(context, runMember(command, item, code, revision));
     } else if (subject !== undefined) {
       const hasDestinations = settings.type === 'recordRuns' || settings.hasDestinations === true;
       const change = {

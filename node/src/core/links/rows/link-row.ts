@@ -41,13 +41,16 @@ const hasRunMark = 32;
 const hasAttributes = 128;
 const allBits = dead | expired | hasExpiry | disabled | hasLink | hasRunMark | hasAttributes;
 
-export function encodeLiveLink(link: Link): Uint8Array {
+/** `mark` is a run mark; see `events/link-origin.ts`. Decoding skips it, so every change of the link drops it. */
+export function encodeLiveLink(link: Link, mark?: Uint8Array): Uint8Array {
   const attributes = encodeAttributes(link);
   const flags =
     (link.expiresAtMs === undefined ? 0 : hasExpiry) |
     (link.disabled ? disabled : 0) |
+    (mark === undefined ? 0 : hasRunMark) |
     (attributes.length > 0 ? hasAttributes : 0);
   const writer = new ByteWriter().uint8(formatVersion).uint8(flags);
+  if (mark !== undefined) writer.bytes(mark);
   // Store the revision and update time as deltas from their values at creation. Most links are never changed, so a
   // delta takes one byte instead of six or more.
   writer.varint(link.createRevision).varint(link.revision - link.createRevision);
@@ -58,7 +61,7 @@ export function encodeLiveLink(link: Link): Uint8Array {
   return writer.finish();
 }
 
-/** Like `encodeLiveLink` and `withRunMark`, for a new link whose strings are already encoded. */
+/** Like `encodeLiveLink`, for a new link whose strings are already encoded. */
 export function encodeNewLink(
   link: NewLinkRow,
   revision: Revision,
@@ -75,22 +78,13 @@ export function encodeNewLink(
   return writer.varint(revision).varint(0).varint(createdAtMs).varint(0).raw(link.tail).finish();
 }
 
-/**
- * Adds a run mark to the row of a live link; see `events/link-origin.ts`. Decoding skips the mark, so every change of
- * the link drops it.
- */
-export function withRunMark(row: Uint8Array, mark: Uint8Array): Uint8Array {
-  const flags = defined(row[1], 'flags of a link row') | hasRunMark;
-  return new ByteWriter().uint8(formatVersion).uint8(flags).bytes(mark).raw(row.subarray(2)).finish();
-}
-
 /** @throws DecodeError */
 export function runMarkOf(row: Uint8Array): Uint8Array | undefined {
   return ((row[1] ?? 0) & (dead | hasRunMark)) === hasRunMark ? new ByteReader(row, 2).bytes() : undefined;
 }
 
-export function encodeLinkRow(row: LinkRow): Uint8Array {
-  return row.kind === 'live' ? encodeLiveLink(row.link) : encodeDeadLink(row.dead);
+export function encodeLinkRow(row: LinkRow, mark?: Uint8Array): Uint8Array {
+  return row.kind === 'live' ? encodeLiveLink(row.link, mark) : encodeDeadLink(row.dead);
 }
 
 export function encodeDeadLink(row: DeadLink): Uint8Array {

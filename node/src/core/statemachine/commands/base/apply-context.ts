@@ -28,7 +28,7 @@ export interface ApplyContext {
   readonly term: number;
   /** The revision shared by all mutations of a transaction. If undefined, each mutation gets its own. */
   readonly sharedRevision?: Revision;
-  /** Set while the links of a batch are recorded in an event run, to which their rows must then refer. */
+  /** Set while the links that a command creates are recorded in an event run, to which their rows must then refer. */
   readonly runMark?: Uint8Array;
 }
 
