@@ -19,7 +19,7 @@ import { benchChunk } from './workloads/chunk.ts';
 import { benchClickEvents } from './workloads/click-events.ts';
 import { benchClickStorage } from './workloads/click-storage.ts';
 import { benchCosts } from './workloads/costs.ts';
-import { benchEventReads, benchEventSize, benchEventWrites } from './workloads/events.ts';
+import { benchEventReads, benchEventSize } from './workloads/events.ts';
 import { benchEveryday } from './workloads/everyday.ts';
 import { benchFailover } from './workloads/failover.ts';
 import { benchIdle } from './workloads/idle.ts';
@@ -36,16 +36,13 @@ import { benchRooms } from './workloads/rooms.ts';
 import { benchScale } from './workloads/scale.ts';
 import { benchScreens } from './workloads/screens.ts';
 import { benchSearch } from './workloads/search.ts';
-import { benchSeries } from './workloads/series.ts';
 import { benchShorteners } from './workloads/shorteners.ts';
 import { benchSize } from './workloads/size.ts';
 import type { SizePlan } from './workloads/size.ts';
 import { benchSoak } from './workloads/soak.ts';
 import { benchSplit } from './workloads/split.ts';
-import { benchStreamClients } from './workloads/stream-clients.ts';
 import { benchStreams } from './workloads/streams.ts';
 import { benchSustained } from './workloads/sustained.ts';
-import { benchTailCache } from './workloads/tail-cache.ts';
 import { benchWatchers } from './workloads/watchers.ts';
 import { benchWebhooks } from './workloads/webhooks.ts';
 import { benchWrites } from './workloads/writes.ts';
@@ -98,7 +95,6 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     profile: async () => profileNode(plan, processes),
     costs: async () => costs({ ...plan, shouldRecord: flags.record }, processes),
     shorteners: async () => benchShorteners({ ...served, kutt: flags.kutt }, processes),
-    'tail-cache': async () => benchTailCache(served, processes),
     chunk: async () => benchChunk(sized, processes),
     sustained: async () => benchSustained({ ...plan, durationMs: flags.duration, settings: flags.set }, processes),
     caches: async () => benchCaches(plan, processes),
@@ -109,13 +105,11 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     screens: async () => benchScreens(served, processes),
     size: async () => size(sized, flags, processes),
     search: async () => benchSearch({ ...sized, settings: flags.set }, processes),
-    series: async () => benchSeries(),
     age: async () => benchAge(plan),
     planners: async () => benchPlanners(plan),
     import: async () => benchImport({ ...sized, nodes: flags.nodes, settings: flags.set }, processes),
     split: async () => benchSplit({ ...served, nodes: flags.nodes }, processes),
     regions: async () => benchRegions({ ...plan, roundTripMs: flags['round-trip'] }, processes),
-    events: async () => benchEventWrites({ ...sized, nodes: flags.nodes }, processes),
     'event-reads': async () => benchEventReads({ ...sized, nodes: flags.nodes }, processes),
     'event-size': async () => benchEventSize({ ...sized, nodes: 1 }, processes),
     'click-events': async () => benchClickEvents({ ...sized, nodes: flags.nodes }, processes),
@@ -127,7 +121,6 @@ async function runOne(workload: Reported, { flags, urls }: Invocation, plan: Ben
     idle: async () => benchIdle(plan, processes),
     restart: async () => benchRestart(plan, processes),
     watchers: async () => benchWatchers({ ...plan, watchers: flags.watchers }, processes),
-    'stream-clients': async () => benchStreamClients({ ...plan, consumers: flags.watchers }, processes),
     rooms: async () => benchRooms(plan, processes),
     soak: async () => soak({ ...plan, minutes: flags.minutes, perSecond: flags.rate }, processes),
   };

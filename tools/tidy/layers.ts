@@ -164,11 +164,6 @@ const exceptions: readonly { readonly from: string; readonly to: string; readonl
     reason: 'newMessage creates every message, including decoded ones, because a single object shape keeps access fast',
   },
   {
-    from: 'bench/src/shortlink/history-cost.ts',
-    to: 'node/src/services/testing/fake-shards.ts',
-    reason: 'the benchmark uses in-memory rows, so that it measures only the CPU time of the read path',
-  },
-  {
     from: 'bench/src/shortlink/metered-shard.ts',
     to: 'node/src/services/testing/fake-shards.ts',
     reason: 'the benchmark needs a cluster map and a simulated clock, but no Raft',

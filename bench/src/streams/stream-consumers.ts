@@ -17,8 +17,7 @@ import { Http2Connection } from '../wire/http2-connection.ts';
 import { OffsetReader } from './offset-reader.ts';
 
 export interface ConsumerLoad {
-  /** Batches and consumers are spread evenly over these streams. */
-  readonly streams: readonly string[];
+  readonly stream: string;
   readonly consumers: number;
   readonly batchesPerSecond: number;
   /** The messages of a batch. */
@@ -30,8 +29,6 @@ export interface ConsumerLoad {
 const host = '127.0.0.1';
 const arrivalTimeoutMs = 10_000;
 const pollMs = 20;
-/** Number of connections opened concurrently. */
-const wave = 250;
 /**
  * The read buffer shared by all consumers. Allocating a buffer per read would cost a quarter of a core in garbage
  * collection.
@@ -40,24 +37,20 @@ const received = Buffer.alloc(2 ** 20);
 
 /**
  * Appends batches at a steady rate while consumers on all nodes read them. Latency is measured from the time a batch is
- * sent until a consumer receives it. Every consumer must receive every message of its stream.
+ * sent until a consumer receives it. Every consumer must receive every message.
  */
 export async function measureConsumers(cluster: TestCluster, load: ConsumerLoad): Promise<Round> {
   const sentMs: number[] = [];
   const latency = new LatencyHistogram();
   const writer = await Http2Connection.open(defined(cluster.nodes[0], 'the leader').grpc);
   const append = producerOf(writer, load);
-  await Promise.all(load.streams.map(async (_, i) => append(i, 'create')));
-  const consumers: Consumer[] = [];
+  await append(0, 'create');
   const open = async (i: number): Promise<Consumer> => {
     const port = Number(new URL(defined(cluster.nodes[i % cluster.nodes.length], 'a node').live).port);
-    return Consumer.open(port, i % load.streams.length, load, { sentMs, latency });
+    return Consumer.open(port, load, { sentMs, latency });
   };
-  for (let first = 0; first < load.consumers; first += wave) {
-    const length = Math.min(wave, load.consumers - first);
-    consumers.push(...(await Promise.all(Array.from({ length }, async (_, i) => open(first + i)))));
-  }
-  const total = Math.floor((((load.warmUpMs + load.measureMs) / 1000) * load.batchesPerSecond) / load.streams.length);
+  const consumers = await Promise.all(Array.from({ length: load.consumers }, async (_, i) => open(i)));
+  const total = Math.floor(((load.warmUpMs + load.measureMs) / 1000) * load.batchesPerSecond);
   const serverCores = coresUsedBy(cluster.pids());
   const cpu = process.cpuUsage();
   const startMs = performance.now();
@@ -88,23 +81,23 @@ export async function measureConsumers(cluster: TestCluster, load: ConsumerLoad)
 }
 
 /**
- * Returns a function that takes a batch number and either appends the batch or creates the batch's stream. The appends
+ * Returns a function that takes a batch number and either appends the batch or creates the stream. The appends
  * have a producer ID, so they are applied in order.
  */
 function producerOf(
   connection: Http2Connection,
-  { streams, values }: ConsumerLoad,
+  { stream, values }: ConsumerLoad,
 ): (batch: number, action: 'create' | 'append') => Promise<void> {
   const calls = new PipelinedCalls<ProduceRequest, ProduceResponse>(
     (events) => new GrpcStream(connection, StreamService.method.produce, events),
   );
   const messages = values.map((value) => ({ value }));
   return async (batch, action) => {
-    const [requestId, stream] = [BigInt(batch), defined(streams[batch % streams.length], 'a stream')];
+    const requestId = BigInt(batch);
     const content =
       action === 'create'
         ? { create: { contentType: 'text/plain' } }
-        : { messages, producer: { id: 'bench', sequence: requestId / BigInt(streams.length) } };
+        : { messages, producer: { id: 'bench', sequence: requestId } };
     const request = create(ProduceRequestSchema, { requestId, append: { stream, ...content } });
     expectOutcome((await calls.call(requestId, request)).outcome, 'append');
   };
@@ -122,8 +115,7 @@ class Consumer {
 
   static async open(
     port: number,
-    stream: number,
-    { streams, values, warmUpMs, batchesPerSecond }: ConsumerLoad,
+    { stream, values, warmUpMs, batchesPerSecond }: ConsumerLoad,
     { sentMs, latency }: { readonly sentMs: readonly number[]; readonly latency: LatencyHistogram },
   ): Promise<Consumer> {
     const reader = new OffsetReader();
@@ -133,7 +125,7 @@ class Consumer {
       const nowMs = performance.now();
       const until = ((reader.push(received.subarray(0, length)) ?? 1) - 1) / values.length;
       for (; consumer.batches < until; consumer.batches++) {
-        const batch = consumer.batches * streams.length + stream;
+        const batch = consumer.batches;
         if (batch >= firstMeasured) latency.record(nowMs - (sentMs[batch] ?? nowMs));
       }
       subscribed.resolve();
@@ -143,7 +135,7 @@ class Consumer {
     const consumer = new Consumer(socket);
     await once(socket, 'connect');
     socket.on('error', subscribed.reject);
-    socket.write(`GET /streams/${streams[stream]}?offset=-1&live=sse HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
+    socket.write(`GET /streams/${stream}?offset=-1&live=sse HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
     await subscribed.promise;
     return consumer;
   }

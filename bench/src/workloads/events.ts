@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the cost of the audit log: the CPU time of creates with and without events, the size of an event, and the
-// time to read old events, in pages or through a webhook.
+// Measures the cost of the audit log: the size of an event, and the time to read old events, in pages or through a
+// webhook.
 import { join } from 'node:path';
 import { connect } from '@shortlink/client';
 import type { Api } from '@shortlink/client';
@@ -8,18 +8,14 @@ import { defined } from '@shortlink/common/assert.ts';
 import type { TestCluster } from '../../../e2e/harness/test-cluster.ts';
 import { eventually } from '../../../e2e/harness/wait.ts';
 import { cpuSeconds } from '../load/cpu-time.ts';
-import type { Target } from '../load/target.ts';
 import type { Processes } from '../machine/processes.ts';
 import { untilQuiet } from '../machine/until-quiet.ts';
 import { interleave, median } from '../report/rounds.ts';
 import { renderTable } from '../report/text.ts';
 import { defaultBuild, releaseBuild } from '../shortlink/build.ts';
 import type { Build } from '../shortlink/build.ts';
-import { putLeaderFirst } from '../shortlink/leadership.ts';
-import { httpCreateTarget } from '../shortlink/request-targets.ts';
 import { seedLinks } from '../shortlink/seed-links.ts';
 import { startCluster } from '../shortlink/start-cluster.ts';
-import { createTarget } from '../shortlink/targets.ts';
 import { gauge, storeBytes, uploadOnce } from '../shortlink/uploads.ts';
 import { startReceiver } from '../shortlink/webhook-receiver.ts';
 import { smallCaches } from './plan.ts';
@@ -30,54 +26,9 @@ interface EventsPlan extends BenchPlan {
   readonly links: number;
 }
 
-interface Workload {
-  readonly name: string;
-  /** Number of links created per round. It is fixed, so that all clusters grow at the same rate. */
-  readonly creates: number;
-  readonly create: (cluster: TestCluster, count: number) => Promise<unknown>;
-}
-
 const seed = 50;
-const setups = { off: 0, on: 30, 'off (control)': 0 };
-const workloads: readonly Workload[] = [
-  { name: 'HTTP', creates: 1500, create: async (cluster, count) => send(httpCreateTarget(cluster, seed), 64, count) },
-  {
-    name: 'gRPC stream',
-    creates: 5000,
-    create: async (cluster, count) => send(createTarget(cluster, seed), 256, count),
-  },
-  {
-    name: 'batches of 1,000',
-    creates: 10_000,
-    create: async (cluster, count) => seedLinks(cluster.node(0), count, seed),
-  },
-];
+const keepDays = { off: 0, on: 30 };
 const warmUpRounds = 1;
-
-export async function benchEventWrites(plan: EventsPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const clusters = await Promise.all(
-    Object.values(setups).map(async (days, i) => start(plan, processes, days, { index: i })),
-  );
-  await Promise.all(clusters.map(putLeaderFirst));
-  const rows: string[][] = [];
-  for (const { name, creates, create } of workloads) {
-    plan.progress(name);
-    const contenders = clusters.map((cluster) => async () => {
-      const seconds = (): number => defined(cpuSeconds(cluster.pids()), 'the CPU time from /proc');
-      const before = seconds();
-      await create(cluster, creates);
-      return ((seconds() - before) * 1e6) / creates;
-    });
-    await interleave(contenders, warmUpRounds);
-    const costs = await interleave(contenders, plan.rounds);
-    for (const [i, setup] of Object.keys(setups).entries()) {
-      const own = defined(costs[i], 'the cost of a setup');
-      const ratios = own.map((cost, round) => cost / (costs[0]?.[round] ?? cost));
-      rows.push([name, setup, median(own).toFixed(1), median(ratios).toFixed(2)]);
-    }
-  }
-  return { text: renderTable(['creates', 'events', 'µs of CPU time in all nodes', 'ratio'], rows) };
-}
 
 type EventQuery = NonNullable<Parameters<Api.Methods['listEvents']>[0]>;
 
@@ -109,7 +60,7 @@ export async function benchEventReads(plan: EventsPlan, processes: Processes): P
   for (const [i, build] of builds.entries()) {
     plan.progress(`creating links in the ${build.name}`);
     const settings = [...smallCaches, 'webhooks.allowedNetworks=127.0.0.1'];
-    const cluster = await start(plan, processes, setups.on, { index: i, build, settings });
+    const cluster = await start(plan, processes, keepDays.on, { index: i, build, settings });
     const node = cluster.node(0);
     const { api } = connect({ nodes: [node.api] });
     const { url, ids: received } = await startReceiver(processes, 0);
@@ -177,8 +128,8 @@ function cpuMsOf(cluster: TestCluster): number {
 }
 
 export async function benchEventSize(plan: EventsPlan, processes: Processes): Promise<{ readonly text: string }> {
-  const off = await storedBytes(plan, await start(plan, processes, setups.off, { index: 0 }));
-  const on = await storedBytes(plan, await start(plan, processes, setups.on, { index: 1 }));
+  const off = await storedBytes(plan, await start(plan, processes, keepDays.off, { index: 0 }));
+  const on = await storedBytes(plan, await start(plan, processes, keepDays.on, { index: 1 }));
   const rows = (['volume', 'chunks'] as const).map((place) => [
     place,
     (off[place] / plan.links).toFixed(1),
@@ -202,7 +153,7 @@ async function storedBytes(plan: EventsPlan, cluster: TestCluster): Promise<Reco
 async function start(
   plan: EventsPlan,
   processes: Processes,
-  keepDays: number,
+  days: number,
   {
     index,
     build = defaultBuild(),
@@ -214,17 +165,6 @@ async function start(
     ...location,
     nodes: plan.nodes,
     build,
-    settings: [`events.keepDays=${keepDays}`, ...settings],
+    settings: [`events.keepDays=${days}`, ...settings],
   });
-}
-
-async function send(target: Target, clients: number, count: number): Promise<void> {
-  const session = await target.open();
-  let left = count;
-  await Promise.all(
-    Array.from({ length: clients }, async (_, client) => {
-      while (left-- > 0) await session.operate(client);
-    }),
-  );
-  await session.close();
 }

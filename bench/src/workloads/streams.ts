@@ -50,10 +50,10 @@ async function measureDelivery(plan: BenchPlan, cluster: TestCluster): Promise<C
   const rounds: Round[] = [];
   while (rounds.length < plan.rounds) {
     plan.progress(`${consumers} consumers`);
-    const streams = [`followed-${rounds.length}`];
+    const stream = `followed-${rounds.length}`;
     const { measureMs } = plan;
     const warmUpMs = plan.warmUpMs + (rounds.length === 0 ? plan.firstWarmUpMs : 0);
-    rounds.push(await measureConsumers(cluster, { streams, consumers, batchesPerSecond, values, warmUpMs, measureMs }));
+    rounds.push(await measureConsumers(cluster, { stream, consumers, batchesPerSecond, values, warmUpMs, measureMs }));
   }
   const clients = `${messagesOfBatch} messages per append, ${batchesPerSecond} appends per second; latency from the append to each consumer`;
   return {
