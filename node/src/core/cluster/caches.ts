@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines caches as the cluster map records them, and chooses their owners.
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { hasFields, isFlag, isText } from '@shortlink/common/shape.ts';
+import { isFlag, isText } from '@shortlink/common/shape.ts';
 import type { VariantOf } from '@shortlink/common/shape.ts';
-import { acceptsData } from './cluster-map.ts';
-import type { CacheDefinition, CacheInfo, ClusterMap } from './cluster-map.ts';
+import { acceptsData, isCacheDefinition } from './cluster-map.ts';
+import type { CacheInfo, ClusterMap } from './cluster-map.ts';
 import type { ClusterLiveness, NodeLiveness } from './liveness.ts';
-import { cacheDefinition } from './map-shapes.ts';
 import { firstHome, nodesIn } from './regions.ts';
 
 /**
@@ -18,7 +17,7 @@ const ownerChange = { name: isText, replaces: isText, nodeId: isText };
 export type CacheCommand = VariantOf<'type', typeof cacheCommands>;
 export const cacheCommands = {
   /** Creates a cache, or changes its size and database. */
-  putCache: { cache: hasFields<CacheDefinition>(cacheDefinition) },
+  putCache: { cache: isCacheDefinition },
   deleteCache: { name: isText },
   /** Proposed by the leader of the meta group when the owner has failed. */
   assignCache: ownerChange,

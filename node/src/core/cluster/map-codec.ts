@@ -4,9 +4,8 @@ import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import { fromHex, fromUtf8, toHex, utf8 } from '@shortlink/common/bytes.ts';
 import { newestLevel, releaseFor } from '@shortlink/common/levels.ts';
 import type { Shape } from '@shortlink/common/shape.ts';
-import { levelOf } from './cluster-map.ts';
+import { isClusterMap, levelOf } from './cluster-map.ts';
 import type { ClusterMap, MapVersion } from './cluster-map.ts';
-import { isClusterMap } from './map-shapes.ts';
 
 /**
  * Encodes a value as JSON, representing byte strings as {"hex": "…"}. The meta group's commands and state use JSON

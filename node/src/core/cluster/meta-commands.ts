@@ -17,11 +17,11 @@ import {
 } from '@shortlink/common/shape.ts';
 import type { Checked, ObjectOf, Shape, VariantOf } from '@shortlink/common/shape.ts';
 import { cacheCommands } from './caches.ts';
+import { isBan, isCutRule, isDomain, isNodeDescription, isPolicy, isSite } from './cluster-map.ts';
 import { advanceHistoryFields } from './history-token.ts';
 import type { HistoryToken } from './history-token.ts';
 import { initialShardsMax, streamShardsMax } from './initial-splits.ts';
 import type { InitialShards } from './initial-splits.ts';
-import { isBan, isCutRule, isDomain, isNodeDescription, isPolicy, isSite } from './map-shapes.ts';
 
 const isShardCount = isWithin(1, initialShardsMax);
 const hasStreamShards = hasFields<Exclude<InitialShards, number>>({
@@ -133,7 +133,12 @@ const isMutation = isVariantOf('type', {
   ...clockCommands,
   setBan: { ban: isBan, isBanned: isFlag },
   advanceHistory: advanceHistoryFields,
-  planSuccession: { plan: isPlan, isAutomatic: isFlag, keeps: isCutRule, dividesChunks: isOptional(isFlag) },
+  planSuccession: {
+    plan: isPlan,
+    isAutomatic: isFlag,
+    keeps: isOptional(isCutRule),
+    dividesChunks: isOptional(isFlag),
+  },
   noteSuccession: reshardingTimes,
   /** A resharding is either completed or abandoned, depending on which command is applied first. */
   completeSuccession: { id: isCount },

@@ -3,26 +3,29 @@
 // from a long downtime, so it holds retention after both. The map records a recent time at which the cluster was
 // running. Every thread can therefore detect a jump on its own, even before the meta group has recorded the hold.
 import { dayMs, hourMs } from '@shortlink/common/durations.ts';
+import { isCount, isObjectOf, isOptional } from '@shortlink/common/shape.ts';
+import type { Checked } from '@shortlink/common/shape.ts';
 
-export interface Hold {
+const isHold = isObjectOf({
   /** The recorded time before the jump. */
-  readonly fromMs: number;
+  fromMs: isCount,
   /** How long the cluster has run since. */
-  readonly ranMs: number;
+  ranMs: isCount,
   /** The longest jump of this hold. A stored hold may lack it. */
-  readonly gapMs?: number | undefined;
-}
+  gapMs: isOptional(isCount),
+});
 
-export interface ClusterClock {
+export interface ClusterClock extends Checked<typeof isClock> {}
+export const isClock = isObjectOf({
   /** A recent time at which the cluster was running. Only a correction lowers it. */
-  readonly recordedMs: number;
+  recordedMs: isCount,
   /** Set after a large jump of the clock. */
-  readonly hold?: Hold | undefined;
+  hold: isOptional(isHold),
   /** The time of the last correction, and the total by which all corrections have lowered the cluster's time. */
-  readonly correction?: { readonly atMs: number; readonly offsetMs: number } | undefined;
+  correction: isOptional(isObjectOf({ atMs: isCount, offsetMs: isCount })),
   /** The earliest time from which the age of new events counts (see event-age.ts). */
-  readonly eventsAgeFromMs?: number | undefined;
-}
+  eventsAgeFromMs: isOptional(isCount),
+});
 
 type MapClock = { readonly clock?: ClusterClock | undefined } | undefined;
 

@@ -13,9 +13,9 @@ import {
   isVariant,
 } from '@shortlink/common/shape.ts';
 import type { Checked } from '@shortlink/common/shape.ts';
+import { isClusterMap, isNodeDescription } from '../../core/cluster/cluster-map.ts';
 import type { ClusterMap, NodeDescription } from '../../core/cluster/cluster-map.ts';
 import { encodeJson, readShape } from '../../core/cluster/map-codec.ts';
-import { isClusterMap, isNodeDescription } from '../../core/cluster/map-shapes.ts';
 import { isFormationRecord } from '../../core/cluster/meta-commands.ts';
 import type { FormationRecord } from '../../core/cluster/meta-commands.ts';
 import type { JoinProblem } from '../../ports/admin.ts';

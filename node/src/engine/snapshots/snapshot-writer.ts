@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import { metaShardId } from '@shortlink/common/ids.ts';
-import { isClusterMap } from '../../core/cluster/map-shapes.ts';
+import { isClusterMap } from '../../core/cluster/cluster-map.ts';
 import { equivalentConfStates } from '../../core/raft/confchange/restore.ts';
 import { rebaseKey, shardStateKey } from '../../core/statemachine/rows/keys.ts';
 import { decodeShardState } from '../../core/statemachine/state/shard-state.ts';

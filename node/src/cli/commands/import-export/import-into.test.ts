@@ -18,7 +18,7 @@ import { zlibChunkCodec as codec } from '../../../adapters/system/zlib-chunk-cod
 import { ChunkReader } from '../../../core/chunk/chunk-reader.ts';
 import { openTail } from '../../../core/chunk/chunk-source.ts';
 import type { ChunkRow } from '../../../core/chunk/format/chunk-row.ts';
-import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
+import { isClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { runsOf } from '../../../core/lifecycle/chunk-set.ts';
 import { decodeLinkRow } from '../../../core/links/rows/link-row.ts';
 import { decodeIndexRow } from '../../../core/statemachine/rows/index-row.ts';

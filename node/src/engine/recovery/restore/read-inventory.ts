@@ -20,7 +20,7 @@ import type { Backups, Catalog, Inventory, ListedCluster, Listing } from '../../
 import { relatedUrls } from '../../../core/backup/restore/relatives.ts';
 import type { SourceOptions } from '../../../core/backup/restore/source-options.ts';
 import type { StoredCluster } from '../../../core/backup/restore/stored-state.ts';
-import { isClusterMap } from '../../../core/cluster/map-shapes.ts';
+import { isClusterMap } from '../../../core/cluster/cluster-map.ts';
 import { ObjectStoreError } from '../../../ports/object-store.ts';
 import { listObjects, listSequence } from '../../cold/object-store/documents.ts';
 import type { BackupStore } from '../../cold/object-store/documents.ts';

@@ -6,7 +6,7 @@ import { formatTokenId } from '@shortlink/common/people/token-id.ts';
 import { describe, expect, it } from 'vitest';
 import type { ObjectFaults } from '../../../../../sim/object-store/object-faults.ts';
 import type { BackupPolicy } from '../../../../core/backup/backup-policy.ts';
-import { isClusterMap } from '../../../../core/cluster/map-shapes.ts';
+import { isClusterMap } from '../../../../core/cluster/cluster-map.ts';
 import { callWithin, remainingMs } from '../../../../ports/deadline.ts';
 import { ObjectStoreError } from '../../../../ports/object-store.ts';
 import type { ObjectLock, ObjectStore } from '../../../../ports/object-store.ts';
