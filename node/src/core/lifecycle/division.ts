@@ -5,34 +5,34 @@
 // consists of slices. A slice is an ordinary chunk merge in the target, except that it reads a key range of the
 // source's chunks and keeps only the target's rows. Its outputs join the target's chunk set, and the next slice begins
 // where it ended, so an interruption loses at most one slice.
-import type { ByteReader } from '@shortlink/common/byte-reader.ts';
-import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { copyBytes } from '@shortlink/common/bytes.ts';
-import { readDroppedRows, writeDroppedRows } from './fields-codec.ts';
-import { readMaybe, writeMaybe } from './records-codec.ts';
+import { field } from '../statemachine/rows/fields.ts';
+import type { ValueOf } from '../statemachine/rows/fields.ts';
 import { sumOf } from './row-balance.ts';
-import type { ChunkRecord, DroppedRows } from './types.ts';
+import { droppedField } from './types.ts';
+import type { ChunkRecord } from './types.ts';
 
-export interface Pass {
+export interface Pass extends ValueOf<typeof passField> {}
+export const passField = field.struct({
   /** The inclusive range of the source's generations. */
-  readonly firstGeneration: number;
-  readonly lastGeneration: number;
+  firstGeneration: field.varint,
+  lastGeneration: field.varint,
   /** A version of the source's chunk set that has all of these generations. */
-  readonly sourceVersion: number;
+  sourceVersion: field.varint,
   /** See `MergeRecord.headsAsOfMs`. */
-  readonly headsAsOfMs: number;
-}
+  headsAsOfMs: field.varint,
+});
 
-export interface Division {
+export interface Division extends ValueOf<typeof divisionField> {}
+export const divisionField = field.struct({
   /** The latest pass. */
-  readonly pass: Pass;
+  pass: passField,
   /** The chunk key at which the next slice begins. Undefined once the pass is complete. */
-  readonly place: Uint8Array | undefined;
+  place: field.optional(field.copiedBytes),
   /** The value of `place` after the slice whose outputs are being verified. */
-  readonly sliceEnd: Uint8Array | undefined;
+  sliceEnd: field.optional(field.copiedBytes),
   /** The source's rows that the slices of all passes have kept or dropped. */
-  readonly taken: DroppedRows;
-}
+  taken: droppedField,
+});
 
 export function inputsOfPass({ firstGeneration, lastGeneration }: Pass, source: readonly ChunkRecord[]): ChunkRecord[] {
   return source.filter((chunk) => chunk.firstGeneration >= firstGeneration && chunk.lastGeneration <= lastGeneration);
@@ -44,30 +44,4 @@ export function inputsOfPass({ firstGeneration, lastGeneration }: Pass, source: 
  */
 export function isDividedExactly(chunks: readonly ChunkRecord[], divisions: readonly Division[]): boolean {
   return sumOf(chunks.map(({ object }) => object)).checksum === sumOf(divisions.map(({ taken }) => taken)).checksum;
-}
-
-export function writePass(writer: ByteWriter, pass: Pass): void {
-  writer.varint(pass.firstGeneration).varint(pass.lastGeneration).varint(pass.sourceVersion).varint(pass.headsAsOfMs);
-}
-
-/** @throws DecodeError */
-export function readPass(reader: ByteReader): Pass {
-  return {
-    firstGeneration: reader.varint(),
-    lastGeneration: reader.varint(),
-    sourceVersion: reader.varint(),
-    headsAsOfMs: reader.varint(),
-  };
-}
-
-export function writeDivision(writer: ByteWriter, { pass, place, sliceEnd, taken }: Division): void {
-  writePass(writer, pass);
-  for (const key of [place, sliceEnd]) writeMaybe(writer, key, (bytes) => writer.bytes(bytes));
-  writeDroppedRows(writer, taken);
-}
-
-/** @throws DecodeError */
-export function readDivision(reader: ByteReader): Division {
-  const readKey = (): Uint8Array | undefined => readMaybe(reader, () => copyBytes(reader.bytes()));
-  return { pass: readPass(reader), place: readKey(), sliceEnd: readKey(), taken: readDroppedRows(reader) };
 }

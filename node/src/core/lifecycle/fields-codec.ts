@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Encodes the fields shared by the chunk lifecycle's log entries and rows, such as the description of an uploaded
-// chunk.
+// Encodes and validates the simple fields that the chunk lifecycle's log entries and rows share. Only commands are
+// validated. Read `types.ts` next for the records that consist of these fields.
 import { DecodeError } from '@shortlink/common/byte-reader.ts';
 import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
-import { fromHex, toHex } from '@shortlink/common/bytes.ts';
-import type { ChunkFormat, ChunkObject, DroppedRows, Placement } from './types.ts';
+import { fromHex, toHex, utf8 } from '@shortlink/common/bytes.ts';
+import { numberProblem } from '../statemachine/commands/base/field-problems.ts';
+import { field, firstProblem } from '../statemachine/rows/fields.ts';
+import type { Field } from '../statemachine/rows/fields.ts';
 
 /**
  * The maximum length of a list of nodes, replicas or names. It far exceeds the needs of any real cluster, but still
@@ -13,59 +15,44 @@ import type { ChunkFormat, ChunkObject, DroppedRows, Placement } from './types.t
  */
 const listMax = 100_000;
 
-export function writeChunkFormat(writer: ByteWriter, format: ChunkFormat): void {
-  writer.varint(format.version).varint(format.blockMaxBytes).varint(format.compressionLevel);
-  writer.varint(format.dictionaryMaxBytes).varint(format.sampleBytes);
+const digestPattern = /^[0-9a-f]{64}$/;
+const checksumPattern = /^(?:[0-9a-f]{2}){1,64}$/;
+/** Object names are limited because they are also used as row keys. */
+const objectNameMaxBytes = 512;
+const namesMax = 10_000;
+
+/** An ID or an amount, which is a positive integer. */
+export const countField = field.checked(field.varint, (value, name) => numberProblem(name, value, 1));
+export const nodeField = field.checked(field.text, (node) => (node === '' ? 'node is empty' : undefined));
+export const nameField = field.checked(field.text, nameProblem);
+export const textsField = boundedList(field.text);
+
+const hexField = field.converted(field.bytes, fromHex, toHex);
+export const digestField = field.checked(hexField, (digest) =>
+  digestPattern.test(digest) ? undefined : 'digest is not 64 hexadecimal digits',
+);
+export const checksumField = field.checked(hexField, (checksum) =>
+  checksumPattern.test(checksum) ? undefined : 'checksum is not 1 to 64 bytes in hexadecimal',
+);
+
+function nameProblem(name: string): string | undefined {
+  const bytes = utf8(name).length;
+  if (bytes > 0 && bytes <= objectNameMaxBytes) return undefined;
+  return `object name must be 1 to ${objectNameMaxBytes} bytes, got ${bytes}`;
 }
 
-export function readChunkFormat(reader: ByteReader): ChunkFormat {
-  return {
-    version: reader.varint(),
-    blockMaxBytes: reader.varint(),
-    compressionLevel: reader.varint(),
-    dictionaryMaxBytes: reader.varint(),
-    sampleBytes: reader.varint(),
-  };
+export function namesProblem(names: readonly string[]): string | undefined {
+  if (names.length > namesMax) return `at most ${namesMax} object names are allowed, got ${names.length}`;
+  return firstProblem(names, nameProblem);
 }
 
-export function writeChunkObject(writer: ByteWriter, object: ChunkObject): void {
-  writer.text(object.name).varint(object.sizeBytes).varint(object.tailBytes);
-  writer.bytes(fromHex(object.contentDigest)).bytes(fromHex(object.checksum)).varint(object.rows);
-  writer.bytes(object.firstKey).bytes(object.lastKey);
-  writer.varint(object.minRevision).varint(object.maxRevision);
+export function distinctNamesProblem(names: readonly string[]): string | undefined {
+  return new Set(names).size === names.length ? namesProblem(names) : 'duplicate object name';
 }
 
-/** Reads a `ChunkObject`. `firstKey` and `lastKey` are copied, because the result outlives the reader's buffer. */
-export function readChunkObject(reader: ByteReader): ChunkObject {
-  return {
-    name: reader.text(),
-    sizeBytes: reader.varint(),
-    tailBytes: reader.varint(),
-    contentDigest: toHex(reader.bytes()),
-    checksum: toHex(reader.bytes()),
-    rows: reader.varint(),
-    firstKey: new Uint8Array(reader.bytes()),
-    lastKey: new Uint8Array(reader.bytes()),
-    minRevision: reader.varint(),
-    maxRevision: reader.varint(),
-  };
-}
-
-export function writePlacement(writer: ByteWriter, placement: Placement): void {
-  writer.varint(placement.ringEpoch).varint(placement.redundancy);
-  writeTexts(writer, placement.nodes);
-}
-
-export function readPlacement(reader: ByteReader): Placement {
-  return { ringEpoch: reader.varint(), redundancy: reader.varint(), nodes: readTexts(reader) };
-}
-
-export function writeDroppedRows(writer: ByteWriter, { rows, checksum }: DroppedRows): void {
-  writer.varint(rows).bytes(fromHex(checksum));
-}
-
-export function readDroppedRows(reader: ByteReader): DroppedRows {
-  return { rows: reader.varint(), checksum: toHex(reader.bytes()) };
+/** Like `field.list`, but reading rejects more than `listMax` items. */
+export function boundedList<T>(item: Field<T>): Field<readonly T[]> {
+  return { ...field.list(item), read: (reader) => readList(reader, () => item.read(reader)) };
 }
 
 export function writeTexts(writer: ByteWriter, texts: readonly string[]): void {
@@ -82,7 +69,7 @@ export function readTexts(reader: ByteReader): string[] {
  *
  * @throws DecodeError if its length exceeds `listMax`.
  */
-export function readList<T>(reader: ByteReader, read: () => T): T[] {
+function readList<T>(reader: ByteReader, read: () => T): T[] {
   const count = reader.varint();
   if (count > listMax) throw new DecodeError(`invalid list length ${count}`);
   const items: T[] = [];

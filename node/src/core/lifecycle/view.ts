@@ -1,33 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 // Defines the view of a shard's generations and chunks that nodes use to upload, copy and delete chunks.
-import type { ReplicaId } from '@shortlink/common/ids.ts';
+import { field } from '../statemachine/rows/fields.ts';
+import type { ValueOf } from '../statemachine/rows/fields.ts';
 import type { Division } from './division.ts';
-import type { ChunkRecord, GarbageRecord, GenerationRecord, GenerationState, MergeRecord } from './types.ts';
+import { boundedList } from './fields-codec.ts';
+import { generationStates } from './types.ts';
+import type { ChunkRecord, GarbageRecord, GenerationRecord, MergeRecord } from './types.ts';
 
 /** A generation of the hot tier. Corresponds to `GenerationInfo` in the shard's state. */
-export interface GenerationSummary {
-  readonly id: number;
-  readonly state: GenerationState;
-  readonly rows: number;
-  readonly bytes: number;
-  readonly startedAtMs: number;
-}
+export interface GenerationSummary extends ValueOf<typeof summaryField> {}
+const summaryField = field.struct({
+  id: field.varint,
+  state: field.oneOf(generationStates),
+  rows: field.varint,
+  bytes: field.varint,
+  startedAtMs: field.varint,
+});
 
 /** The state of a shard's generations and chunks after a particular log entry was applied. */
-export interface LifecycleView {
-  /** Incremented by every entry that changes a record. */
-  readonly lifecycleVersion: number;
-  readonly chunkSetVersion: number;
-  readonly timeMs: number;
-  readonly voters: readonly ReplicaId[];
-  readonly votersOutgoing: readonly ReplicaId[];
-  /** Newest first. The first one is active. */
-  readonly generations: readonly GenerationSummary[];
+export interface LifecycleView extends ValueOf<typeof viewField> {
   /** Set while the shard is the target of a split, and has taken or is taking chunks from the source. */
   readonly division?: Division | undefined;
   /** Undefined when the reader already has the records of this lifecycle version. */
   readonly records: LifecycleRecords | undefined;
 }
+export const viewField = field.struct({
+  /** Incremented by every entry that changes a record. */
+  lifecycleVersion: field.varint,
+  chunkSetVersion: field.varint,
+  timeMs: field.varint,
+  voters: boundedList(field.varint),
+  votersOutgoing: boundedList(field.varint),
+  /** Newest first. The first one is active. */
+  generations: boundedList(summaryField),
+});
 
 export interface LifecycleRecords {
   /** Records of the sealed generations, oldest first. */

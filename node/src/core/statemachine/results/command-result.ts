@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Revision } from '@shortlink/common/ids.ts';
-import { readTexts, writeTexts } from '../../lifecycle/fields-codec.ts';
+import { textsField } from '../../lifecycle/fields-codec.ts';
 import { ignoreReasons } from '../../lifecycle/transitions.ts';
 import { deadReasons } from '../../links/rows/link.ts';
 import type { Link } from '../../links/rows/link.ts';
 import { field, variantCodecs } from '../rows/fields.ts';
-import type { Field, ValueOf, VariantOf } from '../rows/fields.ts';
+import type { ValueOf, VariantOf } from '../rows/fields.ts';
 import { streamResultFields } from './stream-result.ts';
 
 /** The result of `createLinks`, without the fields that are already in the command. */
@@ -45,8 +45,6 @@ const outcomeField = field.struct({
   revision: field.varint,
   existed: field.flag,
 });
-
-const namesField: Field<readonly string[]> = { write: writeTexts, read: readTexts };
 
 /** The result of applying one command, such as the new link, or the reason why nothing was changed. */
 export type CommandResult =
@@ -94,7 +92,7 @@ export const resultCodecs = variantCodecs('kind', {
   stream: { number: 20, fields: streamResultFields },
   collected: { number: 12, fields: {} },
   lifecycle: { number: 16, fields: { verdict: field.oneOf(['done', ...ignoreReasons]) } },
-  holdings: { number: 17, fields: { kept: namesField } },
+  holdings: { number: 17, fields: { kept: textsField } },
   nothing: { number: 13, fields: {} },
   stateHash: { number: 14, fields: { verdict: field.oneOf(['equal', 'different', 'unknown']) } },
 });

@@ -4,7 +4,7 @@ import type { ByteReader } from '@shortlink/common/byte-reader.ts';
 import type { ByteWriter } from '@shortlink/common/byte-writer.ts';
 import { compareBytes, copyBytes, prefixEnd } from '@shortlink/common/bytes.ts';
 import type { ShardId } from '@shortlink/common/ids.ts';
-import { readDivision, writeDivision } from '../../lifecycle/division.ts';
+import { divisionField } from '../../lifecycle/division.ts';
 import type { Division } from '../../lifecycle/division.ts';
 import { field } from '../rows/fields.ts';
 import type { ValueOf } from '../rows/fields.ts';
@@ -108,13 +108,13 @@ export function readReshardingState(reader: ByteReader): ReshardingState {
 
 export function writeDivisionState(writer: ByteWriter, { pin, division }: ReshardingState): void {
   writeOptional(writer, pin, (one) => pinField.write(writer, one));
-  writeOptional(writer, division, (one) => writeDivision(writer, one));
+  writeOptional(writer, division, (one) => divisionField.write(writer, one));
 }
 
 /** @throws DecodeError */
 export function readDivisionState(reader: ByteReader): ReshardingState {
   return {
     pin: readOptional(reader, () => pinField.read(reader)),
-    division: readOptional(reader, () => readDivision(reader)),
+    division: readOptional(reader, () => divisionField.read(reader)),
   };
 }

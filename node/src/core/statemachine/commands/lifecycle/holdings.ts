@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { assert } from '@shortlink/common/assert.ts';
 import type { NodeId } from '@shortlink/common/ids.ts';
-import { readPlacement, readTexts, writePlacement, writeTexts } from '../../../lifecycle/fields-codec.ts';
-import type { Placement } from '../../../lifecycle/types.ts';
+import { namesProblem, nodeField, textsField } from '../../../lifecycle/fields-codec.ts';
+import { placementField } from '../../../lifecycle/types.ts';
 import { missingHolders } from '../../../lifecycle/when-to-retire.ts';
 import type { CommandResult } from '../../results/command-result.ts';
+import { commandCodec } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { putChunk, readChunk } from './chunk-rows.ts';
-import { namesProblem, nodeProblem, placementProblem } from './field-problems.ts';
 import { applyGenerationEvent, readGenerationRecord } from './generation-steps.ts';
 import { lifecycleCommand } from './lifecycle-command.ts';
 import { holdOutputs, isOutput } from './merge-record.ts';
@@ -16,33 +17,20 @@ import { holdOutputs, isOutput } from './merge-record.ts';
  * Records which chunk copies a node holds, and decides which ones it may drop (HOLDINGS). One command reports many
  * copies.
  */
-export interface Holdings {
-  readonly type: 'holdings';
-  readonly node: NodeId;
+export interface Holdings extends ValueOf<typeof codec> {}
+const codec = commandCodec('holdings', {
+  node: nodeField,
   /** The objects for which the node has complete, verified copies. */
-  readonly holds: readonly string[];
+  holds: textsField,
   /** The copies that the node wants to drop. A drop is allowed if enough other holders in `placement` remain. */
-  readonly drops: readonly string[];
-  readonly placement: Placement;
-}
+  drops: textsField,
+  placement: placementField,
+});
 
 export const holdings = lifecycleCommand<Holdings>({
+  ...codec,
   number: 14,
-  write(writer, { node, holds, drops, placement }) {
-    writer.text(node);
-    writeTexts(writer, holds);
-    writeTexts(writer, drops);
-    writePlacement(writer, placement);
-  },
-  read: (reader) => ({
-    type: 'holdings',
-    node: reader.text(),
-    holds: readTexts(reader),
-    drops: readTexts(reader),
-    placement: readPlacement(reader),
-  }),
-  problem: ({ node, holds, drops, placement }) =>
-    nodeProblem(node) ?? namesProblem([...holds, ...drops]) ?? placementProblem(placement),
+  problem: (command) => codec.problem(command) ?? namesProblem([...command.holds, ...command.drops]),
   apply,
 });
 

@@ -1,21 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cancels a chunk merge (MERGE ABANDONED).
+import { mergeAbandonedCodec } from '../../../lifecycle/merge-events.ts';
 import type { MergeAbandoned } from '../../../lifecycle/merge-events.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
-import { countProblem } from './field-problems.ts';
 import { lifecycleCommand, verdict } from './lifecycle-command.ts';
 import { abandonMerge, readMerge } from './merge-record.ts';
 
-export const mergeAbandoned = lifecycleCommand<MergeAbandoned>({
-  number: 21,
-  write(writer, { merge }) {
-    writer.varint(merge);
-  },
-  read: (reader) => ({ type: 'mergeAbandoned', merge: reader.varint() }),
-  problem: ({ merge }) => countProblem('merge', merge),
-  apply,
-});
+export const mergeAbandoned = lifecycleCommand<MergeAbandoned>({ ...mergeAbandonedCodec, number: 21, apply });
 
 function apply(context: ApplyContext, event: MergeAbandoned): CommandResult {
   const pending = readMerge(context);

@@ -1,40 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 // Begins a merge of chunks (MERGE), unless another merge is already in progress in the shard.
-import { readTexts, writeTexts } from '../../../lifecycle/fields-codec.ts';
-import { witnessLevel } from '../../../lifecycle/merge-events.ts';
+import { mergeCodec, witnessLevel } from '../../../lifecycle/merge-events.ts';
 import type { Merge } from '../../../lifecycle/merge-events.ts';
 import { combinedRangeOf, coveredUntilMs, mergeProblem } from '../../../lifecycle/merge-rules.ts';
 import { streamLevel } from '../../../stored-levels.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { readChunkSet } from './chunk-rows.ts';
-import { countProblem, distinctNamesProblem, nodeProblem } from './field-problems.ts';
 import { lifecycleCommand, verdict } from './lifecycle-command.ts';
 import { putMerge, readMerge } from './merge-record.ts';
 
 export const merge = lifecycleCommand<Merge>({
+  ...mergeCodec,
   number: 18,
-  write(writer, { node, inputs, chunkSetVersion }) {
-    writer.text(node);
-    writeTexts(writer, inputs);
-    writer.varint(chunkSetVersion);
-  },
-  read: (reader) => ({
-    type: 'merge',
-    node: reader.text(),
-    inputs: readTexts(reader),
-    chunkSetVersion: reader.varint(),
-  }),
   extension: {
     isUsed: ({ hasWitnesses }) => hasWitnesses === true,
     write: () => {},
     read: (_, command) => ({ ...command, hasWitnesses: true }),
   },
-  problem: ({ node, inputs, chunkSetVersion, hasWitnesses }) =>
-    nodeProblem(node) ??
-    (hasWitnesses && inputs.length > 1 ? 'a merge with witnesses has more than one input' : undefined) ??
-    (inputs.length === 0 ? 'inputs is empty' : distinctNamesProblem(inputs)) ??
-    countProblem('chunkSetVersion', chunkSetVersion),
+  problem: (command) =>
+    command.hasWitnesses && command.inputs.length > 1
+      ? 'a merge with witnesses has more than one input'
+      : mergeCodec.problem(command),
   apply,
 });
 

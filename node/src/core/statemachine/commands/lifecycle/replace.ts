@@ -3,30 +3,17 @@
 import { defined } from '@shortlink/common/assert.ts';
 import { runsOf } from '../../../lifecycle/chunk-set.ts';
 import type { Division } from '../../../lifecycle/division.ts';
-import { readPlacement, writePlacement } from '../../../lifecycle/fields-codec.ts';
+import { replaceCodec } from '../../../lifecycle/merge-events.ts';
 import type { Replace } from '../../../lifecycle/merge-events.ts';
 import { mergedChunks, outputsProblem, replaceProblem, witnessesOf } from '../../../lifecycle/merge-rules.ts';
 import { sumOf } from '../../../lifecycle/row-balance.ts';
 import type { CommandResult } from '../../results/command-result.ts';
 import type { ApplyContext } from '../base/apply-context.ts';
 import { discardObject, putChunk, readChunkSet, removeChunk } from './chunk-rows.ts';
-import { countProblem, nodeProblem, placementProblem } from './field-problems.ts';
 import { lifecycleCommand, verdict } from './lifecycle-command.ts';
 import { inputsOf, readMerge, removeMerge } from './merge-record.ts';
 
-export const replace = lifecycleCommand<Replace>({
-  number: 20,
-  write: (writer, { merge, node, placement }) => writePlacement(writer.varint(merge).text(node), placement),
-  read: (reader) => ({
-    type: 'replace',
-    merge: reader.varint(),
-    node: reader.text(),
-    placement: readPlacement(reader),
-  }),
-  problem: ({ merge, node, placement }) =>
-    countProblem('merge', merge) ?? nodeProblem(node) ?? placementProblem(placement),
-  apply,
-});
+export const replace = lifecycleCommand<Replace>({ ...replaceCodec, number: 20, apply });
 
 /** CL-I11: one atomic batch adds the outputs to the set, removes the inputs and increments `chunkSetVersion`. */
 function apply(context: ApplyContext, event: Replace): CommandResult {

@@ -2,34 +2,31 @@
 // The steps by which a target shard takes chunks from the source of its split; see `core/lifecycle/division.ts`.
 import { defined } from '@shortlink/common/assert.ts';
 import { compareBytes, copyBytes, emptyBytes } from '@shortlink/common/bytes.ts';
-import { readPass, writePass } from '../../../lifecycle/division.ts';
-import type { Pass } from '../../../lifecycle/division.ts';
-import type { Merged } from '../../../lifecycle/merge-events.ts';
+import { passField } from '../../../lifecycle/division.ts';
+import { mergedFields } from '../../../lifecycle/merge-events.ts';
 import { sumOf } from '../../../lifecycle/row-balance.ts';
-import { readOptional, writeOptional } from '../../rows/wire-fields.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { newGeneration } from '../../state/shard-state.ts';
-import { countProblem } from '../lifecycle/field-problems.ts';
+import { numberProblem } from '../base/field-problems.ts';
 import { lifecycleCommand, verdict } from '../lifecycle/lifecycle-command.ts';
 import { putResult, readMerge } from '../lifecycle/merge-record.ts';
-import { merged } from '../lifecycle/merged.ts';
 
 /** Begins the next pass, unless the copy of hot rows has begun. Those must be newer than every chunk. */
-export interface Divide {
-  readonly type: 'divide';
-  readonly pass: Pass;
-}
+export interface Divide extends ValueOf<typeof divideCodec> {}
+const divideCodec = commandCodec('divide', {
+  pass: field.checked(passField, (pass) =>
+    numberProblem('generations', pass.lastGeneration - pass.firstGeneration + 1, 1),
+  ),
+});
 
 /** Like MERGED, for a slice. `end` is the first key of the next slice, if there is one. */
-export interface Divided extends Omit<Merged, 'type'> {
-  readonly type: 'divided';
-  readonly end: Uint8Array | undefined;
-}
+export interface Divided extends ValueOf<typeof dividedCodec> {}
+const dividedCodec = commandCodec('divided', { ...mergedFields, end: field.optional(field.bytes) });
 
 export const divide = lifecycleCommand<Divide>({
+  ...divideCodec,
   number: 55,
-  write: (writer, { pass }) => writePass(writer, pass),
-  read: (reader) => ({ type: 'divide', pass: readPass(reader) }),
-  problem: ({ pass }) => countProblem('generations', pass.lastGeneration - pass.firstGeneration + 1),
   apply({ state }, { pass }) {
     const { fill, division } = state;
     const isNext = division?.place === undefined && pass.firstGeneration === (division?.pass.lastGeneration ?? 0) + 1;
@@ -42,13 +39,8 @@ export const divide = lifecycleCommand<Divide>({
 });
 
 export const divided = lifecycleCommand<Divided>({
+  ...dividedCodec,
   number: 56,
-  write(writer, command) {
-    merged.write(writer, { ...command, type: 'merged' });
-    writeOptional(writer, command.end, (end) => writer.bytes(end));
-  },
-  read: (reader) => ({ ...merged.read(reader), type: 'divided', end: readOptional(reader, () => reader.bytes()) }),
-  problem: (command) => merged.problem({ ...command, type: 'merged' }),
   apply(context, command) {
     const { state } = context;
     const { outputs, end } = command;
