@@ -3,48 +3,38 @@
 import { eventTypes, isLinkEvent } from '@shortlink/common/admin/audit-events.ts';
 import { emptyBytes } from '@shortlink/common/bytes.ts';
 import { limits } from '@shortlink/common/limits.ts';
-import { eventIdProblem, eventSuffix } from '../../rows/event-row.ts';
+import { eventSuffix } from '../../rows/event-row.ts';
 import type { AuditEvent } from '../../rows/event-row.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import { namespaces } from '../../rows/keys.ts';
-import { readName, readOptional, writeOptional } from '../../rows/wire-fields.ts';
 import { NewRows, nextRevision } from '../base/apply-context.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { dedupProblem, readDedup, writeDedup } from '../base/dedup.ts';
-import type { Dedup } from '../base/dedup.ts';
-import { textProblem } from '../base/field-problems.ts';
-import { keepProblem, putEvent } from './event-rows.ts';
-
-export interface AppendEvent {
-  readonly type: 'appendEvent';
-  readonly dedup: Dedup;
-  readonly keepMs: number;
-  readonly event: Pick<AuditEvent, 'id' | 'type' | 'actor' | 'subject' | 'credential' | 'target' | 'details'> & {
-    readonly outcome: string;
-  };
-}
+import { dedupField } from '../base/dedup.ts';
+import { textField, textProblem } from '../base/field-problems.ts';
+import { eventIdField, keepField, putEvent } from './event-rows.ts';
 
 export const subjectMaxBytes = 1024;
 export const detailsMaxBytes = 48 * 1024;
 
+const eventField = field.struct({
+  id: eventIdField,
+  type: field.checked(field.oneOf(eventTypes), (type) =>
+    isLinkEvent(type) ? 'only link commands record link events' : undefined,
+  ),
+  subject: textField(subjectMaxBytes),
+  outcome: textField(subjectMaxBytes),
+  actor: field.omissible(field.optional(textField(limits.tokenNameMaxBytes))),
+});
+
+export interface AppendEvent extends ValueOf<typeof codec> {
+  readonly event: ValueOf<typeof eventField> & Pick<AuditEvent, 'credential' | 'target' | 'details'>;
+}
+const codec = commandCodec('appendEvent', { dedup: dedupField, keepMs: keepField, event: eventField });
+
 export const appendEvent: CommandSpec<AppendEvent> = {
+  ...codec,
   number: 71,
-  write(writer, { dedup, keepMs, event: { id, type, actor, subject, outcome } }) {
-    writeDedup(writer, dedup);
-    writer.varint(keepMs).text(id).uint8(eventTypes.indexOf(type)).text(subject).text(outcome);
-    writeOptional(writer, actor, (name) => writer.text(name));
-  },
-  read: (reader) => ({
-    type: 'appendEvent',
-    dedup: readDedup(reader),
-    keepMs: reader.varint(),
-    event: {
-      id: reader.text(),
-      type: readName(reader, eventTypes),
-      subject: reader.text(),
-      outcome: reader.text(),
-      actor: readOptional(reader, () => reader.text()),
-    },
-  }),
   extension: {
     isUsed: ({ event }) => (event.credential ?? event.target ?? event.details) !== undefined,
     write(writer, { event }) {
@@ -55,17 +45,11 @@ export const appendEvent: CommandSpec<AppendEvent> = {
       return { ...command, event: { ...command.event, credential: next(), target: next(), details: next() } };
     },
   },
-  problem: ({ dedup, keepMs, event: { id, type, actor, subject, outcome, credential, target, details } }) =>
-    (isLinkEvent(type) ? 'only link commands record link events' : undefined) ??
-    dedupProblem(dedup) ??
-    keepProblem(keepMs) ??
-    eventIdProblem(id) ??
-    textProblem('subject', subject, subjectMaxBytes) ??
-    textProblem('outcome', outcome, subjectMaxBytes) ??
-    optionalProblem('actor', actor, limits.tokenNameMaxBytes) ??
-    optionalProblem('credential', credential, limits.credentialMaxBytes) ??
-    optionalProblem('target', target, subjectMaxBytes) ??
-    optionalProblem('details', details, detailsMaxBytes),
+  problem: (command) =>
+    codec.problem(command) ??
+    optionalProblem('credential', command.event.credential, limits.credentialMaxBytes) ??
+    optionalProblem('target', command.event.target, subjectMaxBytes) ??
+    optionalProblem('details', command.event.details, detailsMaxBytes),
   rows: ({ event }) => [{ namespace: namespaces.record, suffix: eventSuffix('', event.id) }],
   links: undefined,
   adds: () => undefined,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { encodeEvent, eventIndexKey, eventRoutingKey, eventSuffix } from '../../rows/event-row.ts';
+import { encodeEvent, eventIdProblem, eventIndexKey, eventRoutingKey, eventSuffix } from '../../rows/event-row.ts';
 import type { AuditEvent } from '../../rows/event-row.ts';
+import { field } from '../../rows/fields.ts';
 import { namespaces } from '../../rows/keys.ts';
 import { encodeRecordRow } from '../../rows/record-row.ts';
 import type { NewRows } from '../base/apply-context.ts';
@@ -20,3 +21,6 @@ export function keepProblem(keepMs: number): string | undefined {
   const isValid = Number.isInteger(keepMs) && keepMs > 0 && keepMs <= keepMaxMs;
   return isValid ? undefined : `events must be kept for 1 to ${keepMaxMs} ms`;
 }
+
+export const keepField = field.checked(field.varint, keepProblem);
+export const eventIdField = field.checked(field.text, eventIdProblem);

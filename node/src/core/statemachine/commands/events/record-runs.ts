@@ -1,41 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 // Like `recordEvents`, but the entry's new links share a run (`rows/event-run.ts`) instead of having an event row each.
 import type { RunPlace } from '../../rows/event-run.ts';
+import { commandCodec, field } from '../../rows/fields.ts';
+import type { ValueOf } from '../../rows/fields.ts';
 import type { CommandSpec } from '../base/command-spec.ts';
-import { numberProblem } from '../base/field-problems.ts';
-import { recordEvents } from './record-events.ts';
-import type { RecordEvents } from './record-events.ts';
+import { numberField } from '../base/field-problems.ts';
+import { recordEvents, recordEventsFields } from './record-events.ts';
 
 /** `codes` omits the links of the commands that can only add to a run. */
-export interface RecordRuns extends Pick<RecordEvents, 'id' | 'keepMs' | 'codes'> {
-  readonly type: 'recordRuns';
+export interface RecordRuns extends ValueOf<typeof codec> {}
+const codec = commandCodec('recordRuns', {
+  ...recordEventsFields,
   /**
    * The place that the leader had reached. The keys of the entry's runs are known only when it is applied, so `rows`
    * cannot name them. Checkpoints and splits copy all runs from this place on instead.
    */
-  readonly from: RunPlace;
-}
-
-function asEvents({ id, keepMs, codes }: RecordRuns): RecordEvents {
-  return { type: 'recordEvents', id, keepMs, codes };
-}
+  from: field.struct({ positionMs: numberField, revision: numberField }),
+});
 
 export const recordRuns: CommandSpec<RecordRuns> = {
+  ...codec,
   number: 78,
-  write(writer, command) {
-    recordEvents.write(writer, asEvents(command));
-    writer.varint(command.from.positionMs).varint(command.from.revision);
-  },
-  read: (reader) => ({
-    ...recordEvents.read(reader),
-    type: 'recordRuns',
-    from: { positionMs: reader.varint(), revision: reader.varint() },
-  }),
-  problem: (command) =>
-    recordEvents.problem(asEvents(command)) ??
-    numberProblem('positionMs', command.from.positionMs) ??
-    numberProblem('revision', command.from.revision),
-  rows: (command) => recordEvents.rows(asEvents(command)),
+  rows: ({ id, keepMs, codes }) => recordEvents.rows({ type: 'recordEvents', id, keepMs, codes }),
   links: undefined,
   adds: () => undefined,
   routingKeys: () => [],
