@@ -5,8 +5,8 @@ import { renderPairs, renderTable } from '@shortlink/common/cli/table.ts';
 import { cells } from './cells.ts';
 import { ruleText } from './rule-text.ts';
 
-/** Formats a link for `link create`, `link get` and `link update`, with one line per field that has a value. */
-export function linkText(link: Link): string {
+/** Formats a link with one line per field that has a value. Its warnings go to standard error instead. */
+export function linkText({ warnings: _, ...link }: Link): string {
   const fields = Object.entries(
     link.rules === undefined ? link : { ...link, rules: link.rules.map(ruleText).join('\n') },
   );

@@ -194,7 +194,9 @@ test('an import and a restore name the aliases that they stop', async () => {
     JSON.stringify(await report(`code,url,disabled\nmenu,${url},true`, '--on-conflict=update', '--overwrite-edits')),
   ).toContain(warning);
   expect((await cli('link', 'restore', 'menu')).err).toBe('');
-  expect((await cli('link', 'restore', 'menu')).err).toContain(warning);
+  const restored = await cli('link', 'restore', 'menu');
+  expect(restored.err).toContain(warning);
+  expect(restored.out).not.toContain(warning);
 });
 
 test.each([
