@@ -110,6 +110,19 @@ test('a leader that cannot read the object store does not report a fresh checkpo
   await checkpointed(cluster);
 });
 
+test('a node that has lost objectStore.url is reported, even if the cluster has no chunks', async () => {
+  const node = cluster.node(2);
+  await node.terminate();
+  node.start({ SHORTLINK_OBJECT_STORE_URL: '', SHORTLINK_BACKUP_URL: '' });
+  await expect.poll(problems, { timeout: waitMs, interval: 250 }).toContainEqual(
+    expect.objectContaining({
+      reason: 'ObjectStoreFailing',
+      message: expect.stringContaining('objectStore.url is not set'),
+      nodes: [node.name],
+    }),
+  );
+});
+
 test('a node without a quorum reports its own state, and the others as unknown', async () => {
   await Promise.all([cluster.node(1).kill(), cluster.node(2).kill()]);
   await reported('ShardWithoutLeader', cluster.node(0));

@@ -50,8 +50,8 @@ import type { Services } from './threads/gateway/services.ts';
 import { certificateProbe } from './threads/health/certificate-probe.ts';
 import { droppedCountsProbe } from './threads/health/dropped-counts.ts';
 import { JobProblems } from './threads/health/job-problems.ts';
+import { missingObjectStoreProbe, stoppedBackupsProbe } from './threads/health/missing-stores.ts';
 import { ProblemReporter } from './threads/health/problem-reporter.ts';
-import { stoppedBackupsProbe } from './threads/health/stopped-backups.ts';
 import { LiveWorker } from './threads/live/live-worker.ts';
 import { groupMetrics } from './threads/main/group-metrics.ts';
 import { openRooms } from './threads/main/node-rooms.ts';
@@ -378,7 +378,7 @@ function newConsoleSite({ links, redirect }: Config, { domains }: Services): Con
 }
 
 function startJobs(
-  { links, backup }: Config,
+  { links, backup, objectStore }: Config,
   services: Services,
   dependencies: ListenerDependencies,
   blocklistFile: BlocklistFile | undefined,
@@ -391,8 +391,9 @@ function startJobs(
   problems.watch(droppedCountsProbe(hub, systemClock));
   problems.watch(() => problemIf('PublicUrlCaptured', captureProblem(links.publicUrl, services.shards.map())));
   problems.watch(() => problemIf('BlocklistUnusable', blocklistFile?.problem));
-  const { shards, backupRecord: record } = services;
-  if (!backup.isChosen) problems.watch(stoppedBackupsProbe({ record, shards, clock: systemClock, onError }));
+  const probePorts = { shards: services.shards, clock: systemClock, onError };
+  if (objectStore.url === '') problems.watch(missingObjectStoreProbe(probePorts));
+  if (!backup.isChosen) problems.watch(stoppedBackupsProbe(probePorts, services.backupRecord));
   const deliverer = services.newWebhookDeliverer(onError);
   problems.watch(() => deliverer.problems);
   return [

@@ -110,7 +110,7 @@ export const healthStates = {
     affects: storeWork,
     alert: 'ShortLinkObjectStoreFailing',
     meaning:
-      'The object store is unreachable, rejects requests, failed its safety check, or contains none of this cluster’s objects.',
+      'The object store is unreachable, rejects requests, failed its safety check, contains none of this cluster’s objects, or is missing from a node’s options.',
     todo: 'See [object store outages](../operations/object-store.md#object-store-outages).',
   },
   ChunkObjectDamaged: {

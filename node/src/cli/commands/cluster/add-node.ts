@@ -44,10 +44,9 @@ export const addNodeCommand = command({
   summary: 'Generate the configuration for a new cluster node',
   details: [
     'The node joins when you start it with shortlink node --config FILE, and can then serve any request. It ' +
-      'receives replicas when a shard has fewer than shards.replicas replicas, or when another node is removed. Use shortlink ' +
-      'info to see them.',
+      'receives the replicas that shards are missing, and others if that evens out the load. Use shortlink info to see them.',
     'With --data, the node gets the next directory and ports of a shortlink dev cluster, and its options. Otherwise, specify ' +
-      '--name and --peer-address; the join addresses are read from the cluster.',
+      '--name and --peer-address; the join addresses are read from the cluster. Copy the other options, such as objectStore.*, from an existing node.',
   ],
   args: [],
   flags,
