@@ -62,11 +62,14 @@ function isEqual(name: keyof Link, a: ComparedLink, b: ComparedLink): boolean {
  * imports all decide with this function.
  */
 export function unmetFields(link: ComparedLink, wanted: ComparedLink): readonly string[] {
-  const lacking = statedFields.filter((name) => {
-    const present = [link[name]].flat();
-    return [wanted[name] ?? []].flat().some((value) => !present.includes(value));
-  });
+  const lacking = statedFields.filter((name) => !hasStated(link[name], wanted[name]));
   return [...visibleDifferences(link, wanted), ...lacking.map(apiNameOfField)];
+}
+
+/** A list may have more items than those that were stated. */
+function hasStated(present: unknown, stated: unknown): boolean {
+  if (!Array.isArray(stated)) return stated === undefined || stated === present;
+  return stated.every((item) => Array.isArray(present) && present.includes(item));
 }
 
 /** A link with an external ID belongs to one record of its application, and is erased with it. */
