@@ -14,7 +14,7 @@ type Days = Parameters<ClickStore['parts']>[1];
 type SeriesRange = Parameters<ClickStore['totals']>[0];
 
 /** Increase this when the schema, or the encoding of any value, changes. Existing indexes are then rebuilt. */
-const schemaVersion = 5;
+const schemaVersion = 6;
 /** A row ID exceeds the safe integers, so only SQL combines the day with the key within that day. */
 const dayShift = 41;
 const keysPerDay = 2 ** dayShift;

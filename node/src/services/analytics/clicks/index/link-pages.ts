@@ -57,9 +57,13 @@ export class LinkPages {
     this.#store = store;
   }
 
+  /** A report names links from many pages, so this does not decode a whole page. */
   seriesOf(id: number): string {
-    const name = this.#pageOf(id).entries[(id - 1) % linksPerPage]?.name ?? undefined;
-    const [code, createRevision] = defined(name, 'the code of a series');
+    const number = pageNumberOf(id);
+    const at = (id - 1) % linksPerPage;
+    const cached = this.#cache.get(number);
+    const name = cached ? cached.entries[at]?.name : sectionsOf(this.#storedPage(number)).nameAt(at);
+    const [code, createRevision] = defined(name ?? undefined, 'the code of a series');
     return linkSeries({ code, createRevision });
   }
 
@@ -83,8 +87,12 @@ export class LinkPages {
     const links: PageLink<Shape>[] = [];
     const end = Math.min(block * pagesPerBlock, this.#store.lastSeriesId / linksPerPage);
     for (let number = (block - 1) * pagesPerBlock; number < end; number++)
-      readLinks(number, defined(this.#store.linkPage(number), 'a page of links'), select, links);
+      readLinks(number, this.#storedPage(number), select, links);
     return links;
+  }
+
+  #storedPage(number: number): Uint8Array {
+    return defined(this.#store.linkPage(number), 'a page of links');
   }
 
   #setEntry(id: number, entry: Entry): void {
@@ -95,7 +103,7 @@ export class LinkPages {
   }
 
   #pageOf(id: number): Page {
-    const number = Math.floor((id - 1) / linksPerPage);
+    const number = pageNumberOf(id);
     let page = this.#cache.get(number);
     if (page === undefined) {
       if (this.#cache.size === cachedPages) this.flush();
@@ -105,6 +113,10 @@ export class LinkPages {
     }
     return page;
   }
+}
+
+function pageNumberOf(id: number): number {
+  return Math.floor((id - 1) / linksPerPage);
 }
 
 function isSame(a: Entry | undefined, b: Entry): boolean {
@@ -128,7 +140,8 @@ function encodePage(entries: readonly Entry[]): Uint8Array {
   }
   const shapeLines = utf8([...shapes.keys()].join('\n'));
   const floats = new Float64Array([numbers.length, shapeLines.length, ...numbers]);
-  return concatBytes(new Uint8Array(floats.buffer), shapeLines, utf8(JSON.stringify(entries.map(({ name }) => name))));
+  const nameLines = utf8(entries.map(({ name }) => JSON.stringify(name)).join('\n'));
+  return concatBytes(new Uint8Array(floats.buffer), shapeLines, nameLines);
 }
 
 /** The page begins with the number of its numbers, and the size of its shapes. */
@@ -136,22 +149,29 @@ function sectionsOf(page: Uint8Array) {
   const [count = 0, shapeBytes = 0] = new Float64Array(page.buffer, page.byteOffset, 2);
   const numbers = new Float64Array(page.buffer, page.byteOffset, 2 + count).subarray(2);
   const texts = page.subarray(8 * (2 + count));
+  let nameLines: readonly string[] | undefined;
   return {
     numbers,
-    shapes: shapeBytes === 0 ? [] : fromUtf8(texts.subarray(0, shapeBytes)).split('\n'),
-    readNames: () => JSON.parse(fromUtf8(texts.subarray(shapeBytes))) as readonly Name[],
+    readShapes: () => (shapeBytes === 0 ? [] : fromUtf8(texts.subarray(0, shapeBytes)).split('\n')),
+    nameAt: (position: number): Name => {
+      nameLines ??= fromUtf8(texts.subarray(shapeBytes)).split('\n');
+      return JSON.parse(defined(nameLines[position], 'the name of a series')) as Name;
+    },
   };
 }
 
 function decodePage(page: Uint8Array): Entry[] {
-  const { numbers, shapes, readNames } = sectionsOf(page);
-  let end = 0;
-  return readNames().map((name) => {
+  const { numbers, readShapes, nameAt } = sectionsOf(page);
+  const shapes = readShapes();
+  const entries: Entry[] = [];
+  for (let end = 0; end < numbers.length;) {
     const shape = shapes[numberAt(numbers, end)];
     const start = end + headerNumbers;
     end = start + numberAt(numbers, end + 1);
-    return { name, link: shape === undefined ? undefined : { shape, numbers: numbers.subarray(start, end) } };
-  });
+    const link = shape === undefined ? undefined : { shape, numbers: numbers.subarray(start, end) };
+    entries.push({ name: nameAt(entries.length), link });
+  }
+  return entries;
 }
 
 function readLinks<Shape>(
@@ -160,13 +180,9 @@ function readLinks<Shape>(
   select: (shape: string) => Shape | undefined,
   links: PageLink<Shape>[],
 ): void {
-  const { numbers, shapes: shapeTexts, readNames } = sectionsOf(page);
-  const shapes = shapeTexts.map(select);
-  let names: readonly Name[] | undefined;
-  const codeOf = (id: number): string => {
-    names ??= readNames();
-    return defined(names[(id - 1) % linksPerPage]?.[0], 'the code of a series');
-  };
+  const { numbers, readShapes, nameAt } = sectionsOf(page);
+  const shapes = readShapes().map(select);
+  const codeOf = (id: number): string => defined(nameAt((id - 1) % linksPerPage)?.[0], 'the code of a series');
   for (let id = pageNumber * linksPerPage + 1, end = 0; end < numbers.length; id++) {
     const shape = shapes[numberAt(numbers, end)];
     const start = end + headerNumbers;
