@@ -100,6 +100,8 @@ it('an erasure becomes urgent when it has waited for a quarter of the search int
   expect(schedule.overdue(1)).toMatchObject([{ isUrgent: false }]);
   roundAfter(0.05 * settings.searchEveryMs);
   expect(schedule.overdue(1)).toMatchObject([{ isUrgent: true }]);
+  await search();
+  expect(schedule.overdue(1), 'after another search').toMatchObject([{ isUrgent: true }]);
 });
 
 it('a chunk that appears after a search is not merged until the next search', async () => {

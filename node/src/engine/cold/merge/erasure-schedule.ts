@@ -36,6 +36,8 @@ type ErasureRole = Pick<NodeRole, 'leads' | 'lowDiskShards'> & {
 interface Found extends Omit<Erasure, 'isUrgent'> {
   /** The time at which the chunk was written, according to the object store's clock. */
   readonly writtenMs: number;
+  /** When a scan first found the chunk due, on the monotonic clock. */
+  readonly dueSinceMs: number;
   /** True once a merge of this chunk has started. If the merge is abandoned, the retry waits for the next scan. */
   wasMerged: boolean;
 }
@@ -136,9 +138,9 @@ export class ErasureSchedule {
 
   /** Returns the chunks that must be rewritten now, oldest run first. */
   overdue(shard: ShardId): readonly Erasure[] {
-    const waitedMs = this.#context.clock.monotonicMs() - (this.#searchedAtMs.get(shard) ?? Number.POSITIVE_INFINITY);
-    const isUrgent = waitedMs >= patienceShare * this.#settings.searchEveryMs;
-    return (this.#found.get(shard) ?? []).flatMap((one) => (one.wasMerged ? [] : { ...one, isUrgent }));
+    const urgentSinceMs = this.#context.clock.monotonicMs() - patienceShare * this.#settings.searchEveryMs;
+    const waiting = (this.#found.get(shard) ?? []).filter(({ wasMerged }) => !wasMerged);
+    return waiting.map((one) => ({ ...one, isUrgent: one.dueSinceMs <= urgentSinceMs }));
   }
 
   #follow(shard: ShardId, { chunks, merge }: LifecycleRecords, isDivided: boolean): void {
@@ -223,12 +225,14 @@ export class ErasureSchedule {
     const oldestFirst = runsOf(chunks())
       .toReversed()
       .flatMap((run) => run.chunks);
+    const dueSince = new Map(this.#found.get(shard)?.map((one) => [one.chunk, one.dueSinceMs]));
     const found = oldestFirst.flatMap(({ object: { name, sizeBytes } }) => {
       const writtenMs = written.get(name);
       if (writtenMs === undefined || !dead.has(name) || !before.has(name)) return [];
       if (!isBy(writtenMs, nowMs - (isWorthwhile ? 0 : rewriteAfterMs))) return [];
       const deadBytes = messages.chunks.has(name) ? deadShare * sizeBytes : 0;
-      return { chunk: name, deadBytes, hasWitnesses, writtenMs, wasMerged: false };
+      const dueSinceMs = dueSince.get(name) ?? this.#context.clock.monotonicMs();
+      return { chunk: name, deadBytes, hasWitnesses, writtenMs, dueSinceMs, wasMerged: false };
     });
     this.#found.set(shard, found);
   }
