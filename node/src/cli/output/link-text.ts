@@ -6,10 +6,10 @@ import { cells } from './cells.ts';
 import { ruleText } from './rule-text.ts';
 
 /** Formats a link with one line per field that has a value. Its warnings go to standard error instead. */
-export function linkText({ warnings: _, ...link }: Link): string {
+export function linkText(link: Link): string {
   const fields = Object.entries(
     link.rules === undefined ? link : { ...link, rules: link.rules.map(ruleText).join('\n') },
-  );
+  ).filter(([name]) => name !== 'warnings');
   const shown = (value: unknown) => (Array.isArray(value) ? value.join(', ') : textOf(value));
   return renderPairs(Object.fromEntries(fields.map(([name, value]) => [name, shown(value)])));
 }
