@@ -98,7 +98,8 @@ export class KindCluster {
 }
 
 async function configuration(shape: Shape): Promise<object> {
-  const hostPorts = await freePorts(mappedPorts.length);
+  // If kind chose the API server's port, it could be one of the mapped ports, which are not bound yet.
+  const [apiServerPort, ...hostPorts] = await freePorts(1 + mappedPorts.length);
   const extraPortMappings = mappedPorts.map((containerPort, i) => ({
     containerPort,
     hostPort: hostPorts[i],
@@ -107,6 +108,7 @@ async function configuration(shape: Shape): Promise<object> {
   return {
     kind: 'Cluster',
     apiVersion: 'kind.x-k8s.io/v1alpha4',
+    networking: { apiServerPort },
     kubeadmConfigPatches: [stringify(controlPlanePatch)],
     nodes: [
       { role: 'control-plane', extraPortMappings },
