@@ -65,6 +65,8 @@ export const regressions: readonly string[] = [
   'createLink path=007; addAlias path=7; exportFile; saveInSpreadsheet; renameDomain; importFile keepEdits=yes',
   'createLink; addDomain; createLink domain=a.example; changePublicUrl underPath=yes; exportFile; importFile; removeDomain',
   'createLink path=007; createLink path=7; exportFile; saveInSpreadsheet; importFile',
+  'invite; editAddress; importForPerson by=person; deleteUser; singleSignOn; passAddressOn; invite who=newann adopt=yes',
+  'invite; importForPerson by=person; deleteUser; singleSignOn; singleSignOn address=new; passAddressOn; invite who=newann adopt=yes',
 ];
 
 /** These create keys for an address without a person, so they run only before an upgrade. */

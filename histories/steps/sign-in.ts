@@ -42,7 +42,10 @@ async function invite(turn: Turn): Promise<void> {
   human.offboarded = undefined;
   const unclaimed = links.all.filter(({ fields }) => {
     const owner = people.owners.get(fields.creatorId);
-    return owner === human || (owner?.entries.length === 0 && human.predecessors.includes(owner));
+    if (owner === undefined || !human.predecessors.includes(owner)) return owner === human;
+    const wasDeletedHere = (one: Entry): boolean =>
+      ownerIdOf(one) === fields.creatorId && one.listed?.email === human.address;
+    return owner.entries.length === 0 || owner.formerEntries.some(wasDeletedHere);
   });
   if (body.adopted) for (const link of unclaimed) turn.intent.moved.add(link);
   if (adopt ?? body.adoptable === undefined)

@@ -82,4 +82,6 @@ export const isUser = isObjectOf({
   mergedInto: isOptional(isText),
   /** Marks what remains of a deleted or merged user. It has no profile, and keeps the ID from being reused. */
   isTombstone: isOptional(isFlag),
+  /** Set in the tombstone of a deleted user whose ID is not derived from their last address. */
+  endedElsewhere: isOptional(isFlag),
 });

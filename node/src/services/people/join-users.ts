@@ -124,7 +124,7 @@ export async function joinUsers(stores: UserStores, target: User, source: User, 
   }
   const signedOut = signedOutOf(users, target, source);
   if (signedOut !== undefined) await deleteSessions(stores, signedOut, options);
-  const last = await users.delete(source.id, options, target.id);
+  const last = await users.delete(source.id, options, { mergedInto: target.id });
   // The source may have been disabled since it was read.
   const merged = last?.disabled === true ? await users.find(target.id, linearizable(options)) : undefined;
   if (merged !== undefined) await disableUser(stores, merged, options);

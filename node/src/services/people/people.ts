@@ -7,7 +7,7 @@ import { linearizable } from '../shared/dependencies.ts';
 import type { WriteOptions } from '../shared/dependencies.ts';
 import { isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
-import { addressIn, union } from './user-record.ts';
+import { addressIn, isLive, union } from './user-record.ts';
 import { userNotFound } from './users.ts';
 import type { User } from './users.ts';
 
@@ -52,8 +52,8 @@ export async function nextIdAt({ users }: PeopleStores, address: string, options
   }
 }
 
-/** Returns the IDs that deleted people at an address may have had, starting with the latest. */
-export async function deletedIdsAt(
+/** Returns the IDs that the people who began at an address may have had, starting with the latest. */
+export async function pastIdsAt(
   stores: PeopleStores,
   email: string | undefined,
   options: WriteOptions,
@@ -65,6 +65,20 @@ export async function deletedIdsAt(
   for (let generation = 0; ; generation++) {
     const id = stores.users.idOfAddress(address, generation);
     if (id === nextId) return ids;
-    if ((await stores.users.find(id, linearizable(options))) === undefined) ids.unshift(id);
+    ids.unshift(id);
   }
+}
+
+/** Returns those of `pastIdsAt` whose people were deleted while they still had that address. */
+export async function deletedIdsAt(
+  stores: PeopleStores,
+  email: string | undefined,
+  options: WriteOptions,
+): Promise<readonly string[]> {
+  const ids: string[] = [];
+  for (const id of await pastIdsAt(stores, email, options)) {
+    const user = await stores.users.findOrRemains(id, options);
+    if (!isLive(user) && user.endedElsewhere !== true) ids.push(id);
+  }
+  return ids;
 }

@@ -12,7 +12,7 @@ import { belongingsOf, isEnabled } from './directory.ts';
 import type { PeopleStores } from './directory.ts';
 import { heldKeysOf, revokeKeys } from './held-keys.ts';
 import type { KeyStores } from './held-keys.ts';
-import { listedAt } from './people.ts';
+import { listedAt, pastIdsAt } from './people.ts';
 import type { Sessions } from './sessions.ts';
 import type { Teams } from './teams.ts';
 import { principalIdsOf } from './user-record.ts';
@@ -135,7 +135,8 @@ export async function deleteUser(stores: UserStores, user: User, options: WriteO
   const { creatorIds: ids } = await belongingsOf(stores, user, options);
   for (const { name, members } of await teams.list(linearizable(options)))
     if (ids.some((id) => members.includes(id))) await teams.removeMembers(name, ids, options);
-  await users.delete(user.id, options);
+  const isAtFirstAddress = (await pastIdsAt(stores, user.email, options)).includes(user.id);
+  await users.delete(user.id, options, isAtFirstAddress ? {} : { endedElsewhere: true });
 }
 
 /** Revokes what was created while an account's user was being deleted, before that account gets its ID back. */

@@ -338,13 +338,17 @@ export class Users {
   }
 
   /** Removes a user's profile, and returns it as it was last stored. */
-  async delete(id: string, { deadlineMs, actor }: WriteOptions, mergedInto?: string): Promise<StoredUser | undefined> {
+  async delete(
+    id: string,
+    { deadlineMs, actor }: WriteOptions,
+    { mergedInto, endedElsewhere }: Pick<StoredUser, 'mergedInto' | 'endedElsewhere'> = {},
+  ): Promise<StoredUser | undefined> {
     const { previous, value, revision } = await this.#store.update(
       id,
       (record) =>
         record?.value.isTombstone === true
           ? record.value
-          : { ...tombstone(id, mergedInto), formerIds: record?.value.formerIds },
+          : { ...tombstone(id, mergedInto), endedElsewhere, formerIds: record?.value.formerIds },
       { deadlineMs, actor },
     );
     this.#cache.set(id, { id, value: { ...value, isDeactivated: false }, revision, expiresAtMs: undefined });

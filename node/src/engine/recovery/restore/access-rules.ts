@@ -102,6 +102,7 @@ const remainingUser = remaining<StoredUser>({
   unfinishedMerge: 'rolledBack',
   mergedInto: 'rolledBack',
   isTombstone: 'rolledBack',
+  endedElsewhere: 'rolledBack',
 });
 
 /** `target` is the person into whom the newer state has merged this one, directly or through others. */

@@ -71,6 +71,18 @@ test('the successor of someone who was deleted gets nothing of theirs', async ()
   expect((await admin.listUsers({ limit: 1 })).users).toMatchObject([{ id: successor.userId }]);
 });
 
+test('the links of a deleted person cannot be adopted at an address that they had left', async () => {
+  const { admin, invite, accept } = await startPeople();
+  const leaver = await invite();
+  await (await accept(leaver)).createLink({ body: { url } });
+  await admin.updateUser({ id: leaver.userId, body: { email: 'corrected@example.com' } });
+  await admin.deleteUser({ id: leaver.userId });
+  expect((await admin.getAdoptable({ email })).adoptable).toBeUndefined();
+  const successor = await admin.inviteUser({ body: { email, role: 'member', adopt: true } });
+  expect(successor.adopted).toBeUndefined();
+  expect(await statusOf(admin.mergeUser({ id: successor.userId, body: { from: leaver.userId } }))).toBe(404);
+});
+
 test('the successor of a key holder who was deleted without a tombstone gets a new ID', async () => {
   const { api, invite, earlierId } = await startPeople();
   await storeRecorded(api.shards, deletedHolder.rows);
