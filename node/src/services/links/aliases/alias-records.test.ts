@@ -32,7 +32,8 @@ async function start(settings: Partial<FakeShards> = {}) {
     links,
     changes: newChangeService(dependencies, policy),
     importLinks: newImportLinks({ ...dependencies, policy }),
-    newScan: () => new AliasScan({ ...dependencies, timers, onError: () => expect.unreachable() }),
+    newScan: (pagesPerRound?: number) =>
+      new AliasScan({ ...dependencies, timers, onError: () => expect.unreachable() }, pagesPerRound),
     warnings: async () => links.aliasWarnings('menu', call),
     records: async () => (await listRecords(dependencies, 'linkAlias', { limit: 100 }, linearizable)).length,
   };
@@ -184,21 +185,27 @@ test('after an upgrade, a scan records the existing aliases, and warnings say so
   expect(shards.calls).toMatchObject([{ type: 'read' }, { type: 'read' }]);
 });
 
-test('another leader continues the scan', { tags: ['slow'] }, async () => {
+/** A page examines 5,000 links of one shard. */
+async function exceedOnePage(links: ReturnType<typeof newLinksService>): Promise<void> {
+  for (let batch = 0; batch < 6; batch++) {
+    const thousand = Array.from({ length: 1000 }, (_, i) => ({ url, code: `link-${batch}-${i}` }));
+    await links.createBatch(thousand, call);
+  }
+}
+
+test('another leader continues the scan', { tags: ['integration'] }, async () => {
   const { shards, links, newScan, warnings } = await start({ aliasRecordRebuilds: undefined });
-  const thousand = Array.from({ length: 1000 }, () => ({ url }));
-  for (let i = 0; i < 56; i++) await links.createBatch(thousand, call);
+  await exceedOnePage(links);
   await createAtLevel(shards, 10, { code: 'zzzzzzzzz', url: alias });
-  await newScan().round();
+  await newScan(1).round();
   expect(await warnings()).toEqual([expect.stringContaining('still looking')]);
-  await newScan().round();
+  await newScan(1).round();
   expect(await warnings()).toEqual(named('zzzzzzzzz'));
 });
 
-test('a former leader does not undo the end of the scan', { tags: ['slow'] }, async () => {
+test('a former leader does not undo the end of the scan', { tags: ['integration'] }, async () => {
   const { shards, links, dependencies, newScan } = await start({ aliasRecordRebuilds: undefined });
-  const thousand = Array.from({ length: 1000 }, () => ({ url }));
-  for (let i = 0; i < 56; i++) await links.createBatch(thousand, call);
+  await exceedOnePage(links);
   const [reached, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const write = shards.write.bind(shards);
   vi.spyOn(shards, 'write').mockImplementationOnce(async (...args) => {
@@ -206,9 +213,9 @@ test('a former leader does not undo the end of the scan', { tags: ['slow'] }, as
     await resumed.promise;
     return write(...args);
   });
-  const late = newScan().round();
+  const late = newScan(1).round();
   await reached.promise;
-  const leader = newScan();
+  const leader = newScan(1);
   for (let i = 0; i < 2; i++) await leader.round();
   resumed.resolve();
   await late;

@@ -23,18 +23,20 @@ const roundIntervalMs = 1000;
 /** How often the other nodes check whether they have become the leader. */
 const followerIntervalMs = 10_000;
 /** Limits the scan to 50,000 links per second, or five times as many if the shards apply the sieve. */
-const pagesPerRound = 50;
+const defaultPagesPerRound = 50;
 const timeoutMs = 30_000;
 const sieve = { kind: 'recorded', values: [] } as const;
 
 export class AliasScan {
   readonly #tools: ServiceDependencies & JobTools;
   readonly #jobs: JobScheduler;
+  readonly #pagesPerRound: number;
   /** The monotonic time of the next check whether this node is the leader. */
   #nextCheckMs = -Infinity;
 
-  constructor(tools: ServiceDependencies & JobTools) {
+  constructor(tools: ServiceDependencies & JobTools, pagesPerRound = defaultPagesPerRound) {
     this.#tools = tools;
+    this.#pagesPerRound = pagesPerRound;
     this.#jobs = new JobScheduler(tools);
     this.#jobs.repeat('aliasScan', async () => this.round(), roundIntervalMs);
   }
@@ -97,7 +99,7 @@ export class AliasScan {
         await recordExternalIds(this.#tools, links, options);
         if (page.next === undefined) break;
         after = page.next;
-        if (++pages === pagesPerRound || this.#jobs.isStopped) return after;
+        if (++pages === this.#pagesPerRound || this.#jobs.isStopped) return after;
       }
     }
     return undefined;
