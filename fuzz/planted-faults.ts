@@ -33,8 +33,8 @@ export const mutants: readonly Mutant[] = [
     table: 'chunks',
     target: 'chunk-index',
     file: 'node/src/core/chunk/tail/block-index.ts',
-    from: 'if (count > chunkLimits.blocksMax || count * 10 > bytes.length)',
-    to: 'if (count < 0)',
+    from: 'if (blockCount > chunkLimits.blocksMax || blockCount * 10 > bytes.length)',
+    to: 'if (blockCount < 0)',
   },
   {
     name: 'unknown-message',
