@@ -241,14 +241,17 @@ export class Router {
     { execute, deadlineMs }: { readonly execute: (to: Respond) => void; readonly deadlineMs: number },
     respond: Respond,
   ): void {
-    const ready = (): void => {
-      if (replica.isClosed || !replica.healthy)
-        return respond('unavailable', errorPayload('the replica has stopped serving'));
+    const serve = (): void => {
       const ageMs = replica.leases.ageMs;
       execute((status, result) => respond(status, result, { ageMs }));
     };
     const index = replica.deferredIndex;
-    if (index === undefined) return ready();
+    // The replicas of a salvaged node are closed, but have applied their logs and still serve these reads.
+    if (index === undefined) return serve();
+    const ready = (): void => {
+      if (replica.isClosed || !replica.healthy) respond('unavailable', errorPayload('the replica has stopped serving'));
+      else serve();
+    };
     replica.reads.addAt(index, { ready, failed: ready, deadlineMs });
     this.#options.replicas.activate(replica);
   }

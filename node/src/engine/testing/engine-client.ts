@@ -9,7 +9,7 @@ import type { CommandResult } from '../../core/statemachine/results/command-resu
 import { decodeResult } from '../../core/statemachine/results/result-codec.ts';
 import type { EngineConfig } from '../contract/engine-config.ts';
 import type { Engine } from '../engine.ts';
-import { decodeList, encodeList } from '../wire/shard-payload.ts';
+import { decodeList, encodeList, readModes } from '../wire/shard-payload.ts';
 import { TestCluster } from './test-cluster.ts';
 
 let dedup = 0;
@@ -62,10 +62,11 @@ export async function readMany(
   cluster: ClockDriver,
   engine: Engine,
   operations: readonly ReadOp[],
+  mode: keyof typeof readModes = 'linearizable',
 ): Promise<ReadResult[]> {
   let outcome: ReadResult[] | undefined;
   let problem: string | undefined;
-  const payload = concatBytes(Uint8Array.of(0), encodeList(operations, encodeReadOp));
+  const payload = concatBytes(Uint8Array.of(readModes[mode]), encodeList(operations, encodeReadOp));
   engine.submit({ kind: 'read', shard: 1, payload, timeoutMs: 20_000 }, (status, response) => {
     if (status === 'ok') outcome = decodeList(response, decodeReadResult);
     else problem = `${status}: ${fromUtf8(response)}`;

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { ChunkCluster } from '../../cold/testing/chunk-cluster.ts';
 import { markDiverged } from '../../host/mark-diverged.ts';
 import { splitAt, ReshardingCluster } from '../../resharding/testing/resharding-cluster.ts';
-import { create, engineAt, read, write } from '../../testing/engine-client.ts';
+import { create, engineAt, read, readMany, write } from '../../testing/engine-client.ts';
 import { pausesOf, runFor, snapshotOf } from '../history/testing/two-histories.ts';
 import { restoreContext, restoreInMemory } from '../restore/testing/restore-in-memory.ts';
 import { salvageNode } from './salvage-node.ts';
@@ -79,6 +79,21 @@ describe('a salvage', () => {
     expect(chunks.objects('/salvage/')).toEqual([]);
     expect((await salvage(chunks, [survivor])).replicas).toEqual(plan.replicas);
     expect(await restored(chunks, ...cold, 'last')).toEqual([...cold, 'last']);
+  });
+
+  it('leaves the survivor serving stale reads, even after a restart', async () => {
+    const chunks = await started();
+    const { cluster, leader } = chunks;
+    await load(chunks, leader, 'kept');
+    loseAllBut(chunks, leader);
+    await salvage(chunks, [leader]);
+    const readStale = async () =>
+      readMany(cluster, engineAt(cluster, leader), [{ type: 'link', code: 'kept' }], 'stale');
+    expect(await readStale()).toMatchObject([{ kind: 'link' }]);
+    cluster.crash(leader, 0);
+    cluster.start(leader);
+    await cluster.run(5);
+    expect(await readStale()).toMatchObject([{ kind: 'link' }]);
   });
 
   it('must run on every survivor, and prefers a replica with a later term to a replica with a longer log (SV-I2)', async () => {
