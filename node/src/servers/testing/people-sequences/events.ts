@@ -44,6 +44,8 @@ export interface Outcome {
   readonly issued?: Issued & Pick<Credential, 'kind'>;
   /** The address that the provider has verified for this sign-in. */
   readonly verifiedAddress?: string | undefined;
+  /** The address of a denied sign-in, unless the provider has reported it as unverified. */
+  readonly deniedAddress?: string;
   /** The creator ID that the request for a person's key has named. */
   readonly named?: string;
   /** Set if an administrator's offboarding has succeeded: the text that names what remains. */
@@ -122,7 +124,8 @@ function signIn(verified: boolean | undefined, addressOf = (own: string) => own,
     isPossible: always,
     run: async ({ cluster, world, human, address }) => {
       const claims = { email: addressOf(address), email_verified: verified, groups: [group] };
-      const issued = await cluster.signIn(human.name, claims);
+      const issued = await cluster.signIn(human.name, claims).catch(ignoreRejection);
+      if (issued === undefined) return verified === false ? {} : { deniedAddress: claims.email };
       world.hasProviderAdmin ||= group === 'admins';
       human.userId = issued.id;
       return { issued: { ...issued, kind: 'sign-in' }, verifiedAddress: verified ? claims.email : undefined };

@@ -105,8 +105,15 @@ function collateral(step: Step, { kind, userId, state }: Credential): string | u
   const isInvited = listed.some(({ id, invited }) => id === userId && invited);
   const isSuspended = isInvited && cluster.invitations !== true && world.hasProviderAdmin === true;
   const isReplaced = kind === 'invitation' && issued?.kind === 'sign-in' && issued.userId === userId;
-  const hasNoRole = hasLostRole === true && userId === human.accountUserId;
-  return isSuspended || isReplaced || hasNoRole ? undefined : 'PE-I3: has stopped working';
+  const isShutOut = userId === human.accountUserId && (hasLostRole === true || isDeniedForLeaver(step));
+  return isSuspended || isReplaced || isShutOut ? undefined : 'PE-I3: has stopped working';
+}
+
+/** A known account that signs in with the address of a disabled or deactivated person is denied, and suspended. */
+function isDeniedForLeaver({ listed, human, deniedAddress }: Step): boolean {
+  const others = listed.filter(({ id, emailUnverified }) => id !== human.accountUserId && !emailUnverified);
+  const leavers = others.filter(({ disabled, deactivated }) => disabled || deactivated);
+  return deniedAddress !== undefined && leavers.some(({ email }) => email === deniedAddress);
 }
 
 function excessAccess({ userId }: Credential, { scope }: Principal, listed: readonly UserJson[]): string | undefined {
