@@ -137,6 +137,8 @@ test('each code has the logo of its own domain, in a ZIP file, in another browse
   ]);
 
   const other = await site.open('/links/flyer@blue.example');
+  // The page itself reads the brand while it loads.
+  await other.getByRole('button', { name: 'QR code', exact: true }).waitFor();
   await other.route('**/brand', async (route) => route.fulfill({ status: 403 }));
   await press(other, 'QR code');
   await other.getByRole('dialog').getByRole('alert').waitFor();

@@ -128,7 +128,8 @@ async function expectBothHistories(nodes: number, hasChunks: boolean): Promise<v
   const refusal = { exitCode: 4, err: expect.stringMatching(/codes: .*; and 22 more/) };
   expect(await cli(cluster, 'cluster', 'keep-history')).toMatchObject(refusal);
   const outcome: unknown = JSON.parse(await run(cluster, 'cluster', 'keep-history', '--yes', '--output', 'json'));
-  expect(outcome).toMatchObject({ state: 'kept', uploadedChunks: sharedChunks.length });
+  expect(outcome).toMatchObject({ state: 'kept', lostChunks: 0 });
+  expect(live.names(), 'the chunks that the other history deleted').toEqual(expect.arrayContaining(sharedChunks));
   await untilPaused(cluster, false);
   const kept = await write(1);
   await run(cluster, 'backup', 'create', '--wait');

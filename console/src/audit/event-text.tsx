@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Describes an audit event in plain words. Its IDs and the request itself appear only in its details.
+// Describes an audit event in plain words. The request, and all IDs but a webhook's, appear only in its details.
 import type { Api } from '@shortlink/client';
 import { parseOwner } from '@shortlink/client/owner-names.gen.ts';
 import { teamNameOf } from '@shortlink/client/team-names.gen.ts';
