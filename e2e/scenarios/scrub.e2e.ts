@@ -18,10 +18,15 @@ const settings = [
 ];
 const links = 900;
 
+/** Alternates between the two shards, so that there are two chunks however they are merged. */
+function codeOf(i: number): string {
+  return `${i % 2 === 0 ? 'A' : 's'}${i}`;
+}
+
 async function readAll(cluster: TestCluster): Promise<void> {
   for (const node of cluster.nodes)
     for (let i = 0; i < links; i++)
-      expect(await visit(node, `s${i}`)).toEqual({ status: 302, location: `https://example.com/${i}` });
+      expect(await visit(node, codeOf(i))).toEqual({ status: 302, location: `https://example.com/${i}` });
 }
 
 async function repairsOf({ nodes }: TestCluster): Promise<number> {
@@ -38,9 +43,9 @@ async function scrub(cluster: TestCluster, ...flags: readonly string[]) {
 }
 
 it('a scrub finds missing, corrupt and extra objects, and uses local copies to repair the damage', async () => {
-  await using cluster = await TestCluster.start({ nodes: 3, set: settings });
+  await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: settings });
   for (let i = 0; i < links; i++) {
-    const response = await createLink(cluster.node(i % 3), { url: `https://example.com/${i}`, code: `s${i}` });
+    const response = await createLink(cluster.node(i % 3), { url: `https://example.com/${i}`, code: codeOf(i) });
     expect(response.status).toBe(201);
     await response.arrayBuffer();
   }
