@@ -28,7 +28,6 @@ export const clickMutants: readonly Mutant[] = [
     name: 'a read counts entries that were already folded',
     knownFrom: 'invariant CK-I2: an entry counts only if it is beyond the position in the head',
     breaks: 'clicks once',
-    likelySeed: 4,
     source: [
       {
         file: 'services/analytics/clicks/read/read-series.ts',

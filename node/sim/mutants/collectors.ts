@@ -78,7 +78,7 @@ export const collectorMutants: readonly Mutant[] = [
   },
   {
     name: 'deletes before the manifest is published',
-    likelySeed: 6,
+    likelySeed: 8,
     knownFrom: 'Redpanda #10099: objects were deleted while the uploaded manifest still referenced them',
     breaks: 'manifest first',
     mutation: { chunkPorts: publishesLazily },

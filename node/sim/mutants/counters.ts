@@ -36,7 +36,7 @@ export const counterMutants: readonly Mutant[] = [
   },
   {
     name: 'a batch of counts is discarded after a failed flush',
-    likelySeed: 7,
+    likelySeed: 2,
     knownFrom: 'invariant N-I2: a batch is retried until it is acknowledged',
     breaks: 'counts converge',
     source: [{ file: 'services/data/series/batch-buffer.ts', from: '      return false;', to: '      return true;' }],

@@ -180,7 +180,7 @@ export const exportMutants: readonly Mutant[] = [
   },
   {
     name: 'exports lack rows',
-    likelySeed: 2,
+    likelySeed: 3,
     knownFrom: 'Quickwit #1987: lost splits; Bufstream 0.1.0 (Jepsen): acknowledged writes lost in healthy clusters',
     breaks: 'rows survive',
     mutation: { chunkPorts: missesTheLastRow },

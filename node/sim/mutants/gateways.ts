@@ -93,7 +93,6 @@ export const gatewayMutants: readonly Mutant[] = [
     name: 'new key for each attempt',
     knownFrom: 'invariant S-I5: a repeated request gets the original response and has no second effect',
     breaks: 'batches',
-    likelySeed: 5,
     mutation: { engineFor: newKeyForEachAttempt, profile: busyShard(['crash in a turn'], { faultEveryUs: 700_000 }) },
   },
   {

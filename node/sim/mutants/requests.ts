@@ -6,7 +6,7 @@ import { busyShard, popularLinks } from './base/profiles.ts';
 export const requestMutants: readonly Mutant[] = [
   {
     name: 'a new leader serves reads before its first commit',
-    likelySeed: 8,
+    likelySeed: 13,
     knownFrom: 'etcd #7331: a new leader did not yet know what the previous leader had committed',
     breaks: 'linearizability',
     source: [
@@ -24,12 +24,12 @@ export const requestMutants: readonly Mutant[] = [
     knownFrom:
       'TiKV #964, SOFAJRaft #34: a new leader may be elected before the old leader detects that it lost its quorum',
     breaks: 'linearizability',
+    likelySeed: 38,
     source: [{ file: 'engine/host/replica.ts', from: 'vouchedReads: true,', to: "readOnlyOption: 'leaseBased'," }],
     mutation: { profile: popularLinks({ hasLeases: false }) },
   },
   {
     name: 'the ids of forwarded requests start at 1 after each restart',
-    likelySeed: 2,
     knownFrom: 'invariant H-I16: in release 0.1, a reply from before a restart could complete a new request',
     breaks: 'linearizability',
     source: [
@@ -55,7 +55,7 @@ export const requestMutants: readonly Mutant[] = [
     name: 'a read without a leader waits forever',
     knownFrom: 'invariant H-I9: a request to a running node completes by its deadline',
     breaks: 'deadlines',
-    likelySeed: 5,
+    likelySeed: 15,
     source: [
       {
         file: 'engine/host/read-tracker.ts',

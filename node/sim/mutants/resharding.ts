@@ -77,7 +77,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'read leases outlive the close of their shard',
-    likelySeed: 16,
+    likelySeed: 7,
     knownFrom: 'invariant SP-I3, and cockroach#89886: follower reads across a split',
     breaks: 'linearizability',
     source: [{ file: 'engine/machines/shard-machine.ts', from: 'return closesShard(data);', to: 'return false;' }],
@@ -85,7 +85,7 @@ export const reshardingMutants: readonly Mutant[] = [
   },
   {
     name: 'the map of a completed split is published before the target shards have checkpoints',
-    likelySeed: 10,
+    likelySeed: 4,
     knownFrom: 'invariant SP-I5: a rebuild must not find empty shards',
     breaks: 'durability',
     alsoAccepts: ['linearizability', 'batches', 'rebuild'],

@@ -45,7 +45,7 @@ const watched = (profile: Profile): Profile => ({ ...profile, watchers: 4 });
 export const watchMutants: readonly Mutant[] = [
   {
     name: 'a bookmark is sent without a second read',
-    likelySeed: 2,
+    likelySeed: 4,
     knownFrom: 'invariant W-I1: rows that changed during a read are sent before the bookmark',
     breaks: 'watches',
     mutation: { watchedShards: changesFirst, profile: watched },
