@@ -160,6 +160,8 @@ test('tidying up offers no new or scheduled link, nor one that programs fetch', 
   // For a period that starts now, the sample links are old.
   const unused = new Date().toISOString();
   await site.api.createLink({ body: { code: 'at-the-printer', url: 'https://example.com/', tags: ['product'] } });
+  // The sample clicks count as recent only until the next quarter of an hour begins.
+  for (const code of ['demo-pricing', 'demo-docs']) await site.visit(code, 'Feedly/1.0');
   await page.goto(`console#/?unused=${unused}&tag=product`);
   await capture(page, 'unused', 'demo-podcast');
   await expectCodes(page, ['demo-podcast']);
