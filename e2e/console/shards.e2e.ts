@@ -11,12 +11,16 @@ test('the cluster screen shows shard ranges, hot keys and the progress of a shar
   const page = await site.open('/cluster');
   await page.locator('summary', { hasText: 'Details' }).click();
   await expectText(page, '["i0", max)');
-  await expectText(page, '"<b>visits" (100 %)');
+  // The node's own records, which it writes when it starts, count as writes too.
+  await expectText(page, /"<b>visits" \((9\d|100) %\)/);
 
   // Mock the progress, because a real split of so few rows would finish before the page displays it.
   const resharding = { id: 3, description: 'split of shard 1 into 3 and 4', isAutomatic: true, percent: 40 };
   const json: Api.ShardListing = { ...(await site.api.listShards()), resharding };
   await page.route('**/admin/shards', async (route) => route.fulfill({ json }));
+  // After a slow response, the page waits for up to a minute before it asks again.
+  await page.reload();
+  await page.locator('summary', { hasText: 'Details' }).click();
   await expectText(page, 'Waiting for the split of shard 1 into 3 and 4');
   expect(await page.getByRole('progressbar', { name: 'Automatic split' }).getAttribute('value')).toBe('40');
   await expectAccessible(page);

@@ -23,10 +23,17 @@ function codeOf(i: number): string {
   return `${i % 2 === 0 ? 'A' : 's'}${i}`;
 }
 
+/** Runs ten requests at a time. Thousands of sequential round trips would take minutes on a busy machine. */
+async function forEachLink(request: (i: number) => Promise<void>): Promise<void> {
+  for (let first = 0; first < links; first += 10)
+    await Promise.all(Array.from({ length: 10 }, async (_, i) => request(first + i)));
+}
+
 async function readAll(cluster: TestCluster): Promise<void> {
   for (const node of cluster.nodes)
-    for (let i = 0; i < links; i++)
+    await forEachLink(async (i) => {
       expect(await visit(node, codeOf(i))).toEqual({ status: 302, location: `https://example.com/${i}` });
+    });
 }
 
 async function repairsOf({ nodes }: TestCluster): Promise<number> {
@@ -44,11 +51,11 @@ async function scrub(cluster: TestCluster, ...flags: readonly string[]) {
 
 it('a scrub finds missing, corrupt and extra objects, and uses local copies to repair the damage', async () => {
   await using cluster = await TestCluster.start({ nodes: 3, shards: 2, set: settings });
-  for (let i = 0; i < links; i++) {
+  await forEachLink(async (i) => {
     const response = await createLink(cluster.node(i % 3), { url: `https://example.com/${i}`, code: codeOf(i) });
     expect(response.status).toBe(201);
     await response.arrayBuffer();
-  }
+  });
   expect(await cli(cluster, 'shard', 'upload', '--all', '--wait')).toMatchObject({ exitCode: 0 });
   expect(await scrub(cluster)).toEqual({ exitCode: 0, err: '', findings: [] });
 
