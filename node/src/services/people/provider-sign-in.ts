@@ -99,11 +99,13 @@ async function earlierPeople(
   const people = listed.filter((user) => user.id !== known?.id && !users.hasUnverifiedAddress(user));
   if (people.every(isEnabled)) return people;
   if (known !== undefined) await suspendUser(stores, known, options);
+  // An invitation was meant for whoever has the address.
+  const denied = known ?? people.find((user) => user.invited !== undefined && !isEnabled(user));
   throw new SignInError(
     'denied',
     'An earlier account with your address is disabled.',
     'An administrator can enable it on the People screen, or delete it if it is no longer used.',
-    known && `${userPrefix}${known.id}`,
+    denied && `${userPrefix}${denied.id}`,
   );
 }
 

@@ -84,6 +84,15 @@ describe('users', () => {
     },
   );
 
+  test('the denied first sign-in of a disabled guest names them for the audit log', async () => {
+    const email = 'guest@example.com';
+    const { body } = await api.request('POST', '/api/v1/users', { ...admin, body: { email, role: 'member' } });
+    const { userId } = body as { userId: string };
+    await api.request('PATCH', `/api/v1/users/${userId}`, { ...admin, body: { disabled: true } });
+    const profile = { issuer: userPolicy.issuer, subject: 'guest', name: 'Guest', groups: ['members'], email };
+    await expect(signIn(api, profile, 5000)).rejects.toMatchObject({ kind: 'denied', user: `user:${userId}` });
+  });
+
   test('disabling someone who has only claimed an address does not lock out its owner', async () => {
     const profile = { issuer: userPolicy.issuer, name: 'Eve', groups: ['members'], email: 'eve@example.com' };
     const claimant = await signIn(api, { ...profile, subject: 'fin', isEmailUnverified: true }, 5000);
