@@ -138,3 +138,15 @@ test('an import recognizes the host of the default domain', async () => {
   const out = await importCsv(`Short URL,URL\nhttps://Go.example.com/h1,${url}\nhttps://old.example/h2,${url}\n`);
   expect(out.match(/\S+ is not a configured/g)).toEqual(['old.example is not a configured']);
 });
+
+test('a transfer from an address to its person can be repeated after the last link has moved', async () => {
+  const email = 'dora@example.com';
+  const { userId } = (
+    await api.request('POST', '/api/v1/users', { token: adminToken, body: { email, role: 'member' } })
+  ).body as { userId: string };
+  const { code } = await api.links.create({ url, creatorId: email }, options);
+  const transfer = `link transfer --from ${email} --to person:${userId}`;
+  expect(await run(transfer)).toMatchObject({ exitCode: 0, out: expect.stringContaining('transferred 1 link ') });
+  expect(await ownerOf(code)).toBe(`user:${userId}`);
+  expect(await run(transfer)).toMatchObject({ exitCode: 0, err: expect.stringContaining('name the same owner') });
+});

@@ -36,7 +36,8 @@ export async function transferAll(api: Api, io: Io, request: Request): Promise<v
   const [toId = to] = await idsOf(to);
   const toName = (await ownerNames(lookups, [toId]))(toId);
   const sources = (await idsOf(from)).filter((id) => id !== toId);
-  if (sources.length === 0) throw new CliError('usage', '--from and --to name the same owner');
+  // This is no error, because an address stops being a creator ID of its own when its last link has moved to its person.
+  if (sources.length === 0) printWarnings(io, { warnings: ['--from and --to name the same owner'] });
   // Another team's selection would hide the shared reports of these links.
   const isOfTeam = api.team !== undefined && from === teamPrefix + api.team;
   const client = clientOf(isOfTeam ? api : { ...api, team: undefined });
@@ -72,7 +73,8 @@ export async function transferAll(api: Api, io: Io, request: Request): Promise<v
         `these shared reports no longer show the links: ${reports.map(reportName).join(', ')}; to let them cover all matching links of ${toName}, repeat this with --move-reports`,
       ],
     });
-  if (transferred + blocked.length + removed.length + failures.length + movedReports.length === 0)
+  const found = transferred + blocked.length + removed.length + failures.length + movedReports.length;
+  if (found === 0 && sources.length > 0)
     io.err(`shortlink: warning: ${from} owns no links; the links of a deleted user belong to user:ID`);
   printUnmovedLinks(io, result);
   if (blocked.length > 0) throw new CliError('failed', `blocked links were not transferred: ${blocked.join(', ')}`);
