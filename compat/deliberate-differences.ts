@@ -39,10 +39,16 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     step: 'also continues a person of a former provider',
     histories: [
       {
-        pattern: /^singleSignOn: (?:getSession\(.*\) userId|.* status): /,
+        pattern: /^singleSignOn: (?:getSession\(.*\) (?:userId|creatorId)|.* status): /,
         after: /changeProvider|banPerson|disable|deactivate/,
         diverges: true,
         example: 'singleSignOn; changeProvider; singleSignOn',
+      },
+      {
+        pattern: /^singleSignOn: listBans\(root\) bans\.length: \d+ → \d+ \(more\)$/,
+        after: /banPerson/,
+        diverges: true,
+        example: 'invite; banPerson; singleSignOn',
       },
     ],
   },
@@ -58,7 +64,13 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
   },
   {
     step: 'A key that was created for a person acts as that person',
-    histories: [{ pattern: /getSession\(.*held-key.*\) name: /, example: 'invite; keyForPerson' }],
+    histories: [
+      {
+        pattern: /getSession\(.*held-key.*\) name: |\.actor: "step\d+" → "user:\w+"$/,
+        after: /keyForPerson/,
+        example: 'invite; keyForPerson',
+      },
+    ],
   },
   {
     step: '`remainingAccess` also names webhooks',
@@ -191,9 +203,23 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     step: 'covers all of their creator IDs in the API too',
     histories: [
       {
-        pattern: /^banPerson: putBan\(.*\) value: "[^"]+@[^"]+" → "user:\w+"$/,
+        pattern:
+          /^banPerson: (?:putBan|blockMatchingLinks)\(.*\) (?:value: "[^"]+@[^"]+" → "user:\w+"|remainingAccess: \[\{"kind":"user","id":"\w+"\}\] → undefined)$/,
+        after: /banPerson[^;]* by=address[^;]*$/,
         diverges: true,
         example: 'invite; banPerson by=address',
+      },
+      {
+        pattern: /^banPerson: shortlink ban add\(.*\) values\.length: \d+ → \d+ \(fewer\)$/,
+        after: /banPerson[^;]* by=address[^;]*$/,
+        diverges: true,
+        example: 'invite; banPerson by=address via=cli',
+      },
+      {
+        pattern: /^banPerson: putBan\(.*\) status: 200 → 409$/,
+        after: /banPerson[^;]* by=address[^;]*$/,
+        diverges: true,
+        example: 'invite; singleSignOn verified=unknown; banPerson who=ann by=address',
       },
     ],
   },
@@ -203,13 +229,43 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       {
         pattern:
           /^reads: listEvents\(.*\) events\[admin\.request (?:(?:PUT|DELETE) \/api\/v1\/bans\/owner\/\S+|POST \/api\/v1\/links:blockMatching)\]: /,
-        after: /banPerson[^;]* via=cli|banPerson.*liftBan[^;]* via=cli/,
-        example: 'invite; banPerson by=address via=cli',
+        after: /(?:banPerson|liftBan)[^;]* via=cli/,
+        example: 'banHost; liftBan via=cli',
+      },
+    ],
+  },
+  {
+    step: 'With an admin token, an address in `creatorId` selects its person',
+    histories: [
+      {
+        pattern: /^reads: \w+\(root creatorId \S+@\S+\) \w+\.length: 0 → \d+ \(more\)$/,
+        example: 'invite; createLink as=ann-session; importForPerson by=address path=menu',
+      },
+    ],
+  },
+  {
+    step: '`user` commands let the node select the person',
+    histories: [
+      {
+        pattern: /^\w+: shortlink user \w+\(.*\) status: 2 → 0$/,
+        after: /verified=false.* by=address[^;]*$/,
+        diverges: true,
+        example: 'invite; singleSignOn verified=false; joinTeam who=ann by=address via=cli',
       },
       {
-        pattern: /^reads: listEvents\(.*\) events\[\]\.target: "owner:[^"]+@[^"]+" → "owner:user:\w+"$/,
-        after: /banPerson[^;]* by=address/,
-        example: 'invite; banPerson by=address via=cli',
+        pattern: /^reads: listEvents\(.*\) events\[admin\.request \w+ \/api\/v1\/users\/\{id\}\]: /,
+        after: / as=\S+ by=address via=cli/,
+        example: 'invite role=viewer; personalKey; changeRole as=ann-personal-key by=address via=cli',
+      },
+    ],
+  },
+  {
+    step: '`link transfer --from` only warns if both names select the same owner',
+    histories: [
+      {
+        pattern: /^transferAll: shortlink link transfer\(.*\) status: 2 → 0$/,
+        after: /transferAll who=([a-z]+)\S* (?:[^;]* )?to=\1[^;]*$/,
+        example: 'invite; transferAll to=ann',
       },
     ],
   },

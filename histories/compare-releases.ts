@@ -117,6 +117,8 @@ export function normalized(world: World, results: readonly Result[]): readonly R
     const stable = (name: string, value: unknown): unknown => {
       if (proseFields.has(name) || backgroundFields.has(name) || (name === 'title' && !result.isAccepted))
         return undefined;
+      // A scan may end its page anywhere. The checks after the step compare its effect.
+      if (name === 'nextCursor' && result.route === 'blockMatchingLinks') return undefined;
       if (opaqueFields.has(name) || (hasRandomIds && name === 'id')) return typeof value;
       if (Array.isArray(value) && unorderedFields.test(name))
         return value.toSorted((a, b) => JSON.stringify(a).localeCompare(JSON.stringify(b)));

@@ -169,7 +169,8 @@ test('the administration screens pass the accessibility checks and show no inter
     await navigate(page, label);
     await capture(page, label.toLowerCase().replace(' ', '-'), text);
     // The audit log labels a webhook with its ID, because several can have one origin.
-    const shown = (await page.locator('body').innerText()).replace(`ID: ${webhook.id}`, '');
+    const body = await page.locator('body').innerText();
+    const shown = label === 'Audit log' ? body.replace(`ID: ${webhook.id}`, '') : body;
     expect(shown, label).not.toMatch(/\b(?:user|session|team):|api\/v1|[0-9a-f]{16}/);
   }
   await press(page, 'New key');
