@@ -99,7 +99,7 @@ async function earlierPeople(
   const people = listed.filter((user) => user.id !== known?.id && !users.hasUnverifiedAddress(user));
   if (people.every(isEnabled)) return people;
   if (known !== undefined) await suspendUser(stores, known, options);
-  // An invitation was meant for whoever has the address.
+  // The account would have continued a guest with this address, so the audit log names that guest.
   const denied = known ?? people.find((user) => user.invited !== undefined && !isEnabled(user));
   throw new SignInError(
     'denied',
