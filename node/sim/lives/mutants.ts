@@ -109,7 +109,11 @@ export const lifeMutants: readonly LifeMutant[] = [
     episode: 'installBeforeRestoring',
     likelySeed: 1,
     source: [
-      { file: 'core/backup/restore/plan-restore.ts', from: 'if (!heads.every(', to: 'if (false && !heads.every(' },
+      {
+        file: 'core/backup/restore/plan-restore.ts',
+        from: '? headManifests(inventory, cluster) :',
+        to: '? headManifests(inventory, clusterId) :',
+      },
     ],
   },
   {
