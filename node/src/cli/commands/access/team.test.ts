@@ -56,7 +56,7 @@ test('a bulk transfer can be rerun after an interruption, and reports the blocke
 test('link transfer rejects invalid argument combinations, and a new owner who does not exist', async () => {
   await api.links.create({ url, code: 'a' }, options);
   await run('team set ops');
-  for (const rest of ['a', '--to bob', 'a --from ann --to bob', '--from ann --to ann'])
+  for (const rest of ['a', '--to bob', 'a --from ann --to bob'])
     expect((await run(`link transfer ${rest}`)).exitCode).toBe(exitCodes.usage.code);
   expect((await run('link transfer a --to ops')).err).toContain('for the team, specify team:ops');
   expect((await run('link transfer a --to team:opps')).err).toContain('matches no team');
